@@ -4,13 +4,32 @@ import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.config.EditDistance;
+import java.util.Comparator;
 import java.util.List;
-import picocli.CommandLine;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+import picocli.CommandLine;
 
-/** Turns whatever went wrong into one sentence on standard error and an exit code. */
-final class ErrorReport {
+/** Turns an error into one sentence on standard error and an exit code. */
+public final class ErrorReport {
+    private static final int TYPING_ERRORS_MAX = 2;
+    private static final Pattern INVALID =
+            Pattern.compile("Invalid value for (?:option|positional parameter[^']*) ?'([^']*)'(?: \\([^)]*\\))?: (.*)");
+    private static final Pattern NOT_A_NUMBER = Pattern.compile("('.*') is not an? (\\w+)");
+    private static final Pattern MISSING_VALUE =
+            Pattern.compile("(?:Missing required parameter for|Expected parameter for) option '([^']*)'.*");
+    private static final Pattern MISSING = Pattern.compile("Missing required (?:option|parameter)s?: (.*)");
+    private static final Pattern QUOTES = Pattern.compile("['\\[\\]]");
+    private static final Pattern TWICE = Pattern.compile("option '([^']*)'.*");
+
     private final Shell shell;
 
     ErrorReport(Shell shell) {
@@ -19,7 +38,7 @@ final class ErrorReport {
 
     /** The command line cannot be understood. */
     int wrongUse(ParameterException e, String[] arguments) {
-        say(WrongUse.sentence(e));
+        say(sentence(e));
         trace(e, List.of(arguments).contains("--debug"));
         return ExitCode.USAGE;
     }
@@ -38,21 +57,21 @@ final class ErrorReport {
         return ExitCode.BUG;
     }
 
-    /** An argument holds what is not of the locale's encoding. */
+    /** An argument has characters that the locale's encoding does not have. */
     int unreadable(String argument) {
         say("'" + argument
                 + "' has characters that this locale does not (expected: a UTF-8 locale, as LC_ALL=C.UTF-8)");
         return ExitCode.USAGE;
     }
 
-    /** The virtual machine has no room left for what the command does. */
+    /** The JVM has not enough memory for this command. */
     int exhausted(Error e) {
         say("there is not memory enough for this command (" + e + "): ask for less at once, or give more with"
                 + " LIKEWISE_JAVA_OPTS=-Xmx2g");
         return ExitCode.BUG;
     }
 
-    /** Results could not be written, so whatever the command found out, nobody knows it. */
+    /** The results could not be written, so the command has failed. */
     int lost(String why) {
         say("the results could not be written (" + why + "): see to where standard output goes");
         return ExitCode.BUG;
@@ -77,5 +96,81 @@ final class ErrorReport {
             e.printStackTrace(shell.err());
             shell.err().flush();
         }
+    }
+
+    /**
+     * Says in plain words what is wrong with a command line, and where to read on. picocli's own messages speak of arguments, indices and
+     * Java types.
+     */
+    public static String sentence(ParameterException e) {
+        String why = why(e);
+        String help = e.getCommandLine().getCommandSpec().qualifiedName() + " --help'";
+        return why + (why.endsWith("?") ? " See '" : ": see '") + help;
+    }
+
+    private static String why(ParameterException e) {
+        String message = e.getMessage().lines().findFirst().orElse("wrong use");
+        if (e instanceof UnmatchedArgumentException unmatched) {
+            return unmatched(unmatched, e.getCommandLine());
+        }
+        if (e instanceof OverwrittenOptionException) {
+            return TWICE.matcher(message).replaceFirst("$1: given more than once (expected: once)");
+        }
+        if (e instanceof MissingParameterException) {
+            return missing(message);
+        }
+        return invalid(message);
+    }
+
+    private static String unmatched(UnmatchedArgumentException e, CommandLine line) {
+        String word = e.getUnmatched().get(0);
+        if (word.startsWith("-") && word.length() > 1) {
+            Stream<String> options =
+                    line.getCommandSpec().options().stream().flatMap(option -> Stream.of(option.names()));
+            String name = word.replaceFirst("=.*", "");
+            return line.getCommandName() + " has no option '" + name + "'" + guess(name, options);
+        }
+        if (line.getParent() == null) {
+            return "no command '" + word + "'" + guess(word, line.getSubcommands().keySet().stream());
+        }
+        return "'" + word + "' is one word too many";
+    }
+
+    /** Proposes the known word that is nearest, if one is near. */
+    private static String guess(String word, Stream<String> known) {
+        Optional<String> nearest = known.filter(name -> EditDistance.of(word, name) <= TYPING_ERRORS_MAX
+                        && EditDistance.of(word, name) < word.length() - 1)
+                .min(Comparator.<String>comparingInt(name -> EditDistance.of(word, name))
+                        .thenComparing(Comparator.naturalOrder()));
+        return nearest.map(name -> ": did you mean '" + name + "'?").orElse("");
+    }
+
+    private static String missing(String message) {
+        Matcher value = MISSING_VALUE.matcher(message);
+        if (value.matches()) {
+            return value.group(1) + " needs a value";
+        }
+        Matcher missing = MISSING.matcher(message);
+        if (missing.matches()) {
+            List<String> names = Stream.of(
+                            QUOTES.matcher(missing.group(1)).replaceAll("").split(", "))
+                    .map(name -> name.replaceFirst("=.*", ""))
+                    .toList();
+            return String.join(" and ", names) + (names.size() == 1 ? " is missing" : " are missing");
+        }
+        return message;
+    }
+
+    private static String invalid(String message) {
+        Matcher invalid = INVALID.matcher(message);
+        if (!invalid.matches()) {
+            return message;
+        }
+        Matcher number = NOT_A_NUMBER.matcher(invalid.group(2));
+        if (!number.matches()) {
+            return invalid.group(1) + ": " + invalid.group(2);
+        }
+        boolean whole = !number.group(2).equals("double") && !number.group(2).equals("float");
+        return invalid.group(1) + ": " + number.group(1) + " (expected: a " + (whole ? "whole " : "") + "number)";
     }
 }

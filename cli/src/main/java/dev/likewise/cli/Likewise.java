@@ -7,10 +7,9 @@ import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
 import dev.likewise.cli.command.EventsCommand;
 import dev.likewise.cli.command.ExplainCommand;
-import dev.likewise.cli.command.LikeCommand;
 import dev.likewise.cli.command.LikedCommand;
-import dev.likewise.cli.command.LikersCommand;
-import dev.likewise.cli.command.LikesCommand;
+import dev.likewise.cli.command.ListCommand;
+import dev.likewise.cli.command.TapCommand;
 import dev.likewise.cli.command.LinkCommand;
 import dev.likewise.cli.command.MembersCommand;
 import dev.likewise.cli.command.OutputOptions;
@@ -19,7 +18,6 @@ import dev.likewise.cli.command.ReplayCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.StatusCommand;
 import dev.likewise.cli.command.TopCommand;
-import dev.likewise.cli.command.UnlikeCommand;
 import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.local.DemoCommand;
@@ -29,9 +27,12 @@ import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
 import dev.likewise.cli.local.SalvageCommand;
 import dev.likewise.cli.local.TokenCommand;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "likewise",
         description = "A like counter for several regions that stays exact through cuts.",
-        versionProvider = Version.class,
+        versionProvider = Likewise.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         commandListHeading = "%nCommands:%n",
         footer = {
@@ -56,6 +57,9 @@ import picocli.CommandLine.Spec;
             "  likewise vector p1 --url http://127.0.0.1:8080 --url http://127.0.0.1:8081"
         })
 final class Likewise implements Runnable {
+    /** A system property that the launcher sets. */
+    static final String LAUNCHED = "likewise.launcher";
+
     @Spec
     CommandSpec spec;
 
@@ -76,12 +80,12 @@ final class Likewise implements Runnable {
                 .addSubcommand(new NodeCommand(shell))
                 .addSubcommand(new DevCommand(shell))
                 .addSubcommand(new DemoCommand(shell))
-                .addSubcommand(new LikeCommand(shell))
-                .addSubcommand(new UnlikeCommand(shell))
+                .addSubcommand(new TapCommand.Like(shell))
+                .addSubcommand(new TapCommand.Unlike(shell))
                 .addSubcommand(new CountCommand(shell))
                 .addSubcommand(new LikedCommand(shell))
-                .addSubcommand(new LikersCommand(shell))
-                .addSubcommand(new LikesCommand(shell))
+                .addSubcommand(new ListCommand.Likers(shell))
+                .addSubcommand(new ListCommand.Likes(shell))
                 .addSubcommand(new VectorCommand(shell))
                 .addSubcommand(new ExplainCommand(shell))
                 .addSubcommand(new CompareCommand(shell))
@@ -101,7 +105,12 @@ final class Likewise implements Runnable {
                 .addSubcommand(new TokenCommand(shell))
                 .addSubcommand(new DoctorCommand(shell))
                 .addSubcommand(new CompletionCommand(shell));
-        ElsewhereCommand.addTo(line);
+        if (Boolean.getBoolean(LAUNCHED)) {
+            line.addSubcommand(OtherJar.command(
+                    "sim", "Simulates whole clusters on virtual time, one schedule a seed, and checks laws."));
+            line.addSubcommand(
+                    OtherJar.command("chaos", "Puts faults into real processes and judges what clients saw."));
+        }
         boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
         return line.setOut(shell.out())
                 .setErr(shell.err())
@@ -116,5 +125,34 @@ final class Likewise implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "no command given");
+    }
+
+    /** The text of {@code --version}. */
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            String version = Likewise.class.getPackage().getImplementationVersion();
+            return new String[] {
+                "likewise " + (version == null ? "(development)" : version) + ", Java " + Runtime.version()
+            };
+        }
+    }
+
+    /**
+     * A command of another jar, for the help only. The launcher looks at the first word and starts the right jar. Without the launcher, as
+     * in the container image, there is no such command.
+     */
+    private record OtherJar(String name) implements Callable<Integer> {
+        static CommandLine command(String name, String description) {
+            CommandSpec spec = CommandSpec.wrapWithoutInspection(new OtherJar(name)).name(name);
+            spec.usageMessage().description(description);
+            spec.parser().stopAtUnmatched(true).unmatchedArgumentsAllowed(true);
+            return new CommandLine(spec);
+        }
+
+        @Override
+        public Integer call() {
+            throw Failure.usage(name + " has to be the first word: see 'likewise " + name + " --help'");
+        }
     }
 }

@@ -1,8 +1,7 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
-import dev.likewise.cli.shell.Prompt;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Time;
 import java.io.PrintWriter;
@@ -88,7 +87,7 @@ public final class CommandRun {
 
     /** Standard output as one JSON object; fails if anything else is there. */
     public JsonObject json() {
-        return JsonReader.object(out().getBytes(StandardCharsets.UTF_8));
+        return JsonObject.read(out().getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -2,8 +2,8 @@ package dev.likewise.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.likewise.cli.json.JsonReader;
-import dev.likewise.cli.json.JsonText;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.json.JsonText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -193,7 +193,7 @@ public final class FakeNode implements AutoCloseable {
 
     private Map<String, Map<String, Object>> counts(Request request) {
         Map<String, Map<String, Object>> counts = new LinkedHashMap<>();
-        for (String post : JsonReader.object(request.body().getBytes(StandardCharsets.UTF_8))
+        for (String post : JsonObject.read(request.body().getBytes(StandardCharsets.UTF_8))
                 .texts("posts")) {
             Map<String, Object> counted = new LinkedHashMap<>(likes.counted(post));
             if (user(request) != null) {

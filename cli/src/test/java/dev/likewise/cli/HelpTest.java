@@ -66,13 +66,13 @@ class HelpTest {
     @Test
     void commandsOfTheOtherJarStandThereWhereTheLauncherIs() {
         assertThat(CommandRun.of("--help").out()).doesNotContain("  sim ");
-        System.setProperty(ElsewhereCommand.LAUNCHED, "true");
+        System.setProperty(Likewise.LAUNCHED, "true");
         try {
             assertThat(CommandRun.of("--help").out()).containsPattern("(?m)^  sim +Simulates ");
             assertThat(CommandRun.of("sim", "--seeds", "3").err())
                     .isEqualTo("likewise: sim has to be the first word: see 'likewise sim --help'\n");
         } finally {
-            System.clearProperty(ElsewhereCommand.LAUNCHED);
+            System.clearProperty(Likewise.LAUNCHED);
         }
     }
 
@@ -189,11 +189,11 @@ class HelpTest {
 
     @Test
     void globalOptionsMayStandBeforeTheCommand() {
-        assertThat(List.of(GlobalsLast.reorder("--json", "--url", "http://a", "--timeout=3s", "count", "p1")))
+        assertThat(List.of(Main.globalsLast("--json", "--url", "http://a", "--timeout=3s", "count", "p1")))
                 .containsExactly("count", "--json", "--url", "http://a", "--timeout=3s", "p1");
-        assertThat(GlobalsLast.reorder("count", "--json")).containsExactly("count", "--json");
-        assertThat(GlobalsLast.reorder("--help")).containsExactly("--help");
-        assertThat(GlobalsLast.reorder("--url")).containsExactly("--url");
-        assertThat(GlobalsLast.reorder()).isEmpty();
+        assertThat(Main.globalsLast("count", "--json")).containsExactly("count", "--json");
+        assertThat(Main.globalsLast("--help")).containsExactly("--help");
+        assertThat(Main.globalsLast("--url")).containsExactly("--url");
+        assertThat(Main.globalsLast()).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package dev.likewise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.cli.shell.ResultWriter;
+import dev.likewise.cli.shell.Shell.ResultWriter;
 import dev.likewise.cli.shell.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

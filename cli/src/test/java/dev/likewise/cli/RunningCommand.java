@@ -1,7 +1,6 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Time;
 import java.io.PrintWriter;
@@ -39,7 +38,7 @@ public final class RunningCommand implements AutoCloseable {
     }
 
     public JsonObject json() {
-        return JsonReader.object(out().getBytes(StandardCharsets.UTF_8));
+        return JsonObject.read(out().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Stops it as Ctrl-C does. */

@@ -1,6 +1,6 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.shell.StopSignal;
+import dev.likewise.cli.shell.Shell.StopSignal;
 import java.util.concurrent.CountDownLatch;
 
 /** A stop that a test asks for. Actions are not run: commands also close what they opened on their way out. */

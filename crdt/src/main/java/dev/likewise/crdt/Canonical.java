@@ -13,8 +13,8 @@ public final class Canonical<T> {
     /** The version that is written. */
     public static final byte VERSION = 1;
 
-    public static final Canonical<EdgeKey> EDGE_KEY = new Canonical<>(EdgeKey::writeTo, EdgeKey::readFrom);
-    public static final Canonical<Edge> EDGE = new Canonical<>(Edge::writeTo, Edge::readFrom);
+    public static final Canonical<RegisterKey> EDGE_KEY = new Canonical<>(RegisterKey::writeTo, RegisterKey::readFrom);
+    public static final Canonical<Register> EDGE = new Canonical<>(Register::writeTo, Register::readFrom);
     public static final Canonical<Credits> CREDITS = new Canonical<>(Credits::writeTo, Credits::readFrom);
     public static final Canonical<Stamp> STAMP =
             new Canonical<>((stamp, out) -> out.stamp(stamp), CanonicalInput::stamp);

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Who has counted what for one edge: replica → a small integer, zeros left out, sorted by replica.
+ * Who has counted what for one register: replica → a small integer, zeros left out, sorted by replica.
  *
- * <p>Law: the credits of an edge add up to 1 if it is present and to 0 if not. Two sorted arrays instead of a map, as
- * nearly every edge has none or one.
+ * <p>Law: the credits of a register add up to 1 if it is present and to 0 if not. Two sorted arrays instead of a map, as
+ * nearly every register has none or one.
  */
 public final class Credits {
     /** Nobody has counted anything. */
@@ -97,7 +97,7 @@ public final class Credits {
         return 0;
     }
 
-    /** The sum over all replicas: 1 for a present edge, 0 for an absent one. */
+    /** The sum over all replicas: 1 for a present register, 0 for an absent one. */
     public long sum() {
         return Arrays.stream(amounts).asLongStream().sum();
     }

@@ -1,7 +1,7 @@
 package dev.likewise.crdt;
 
 /**
- * The relations an edge can be of, one byte at the front of every key. A replica merges, counts and relays relations that
+ * The relations a register can be of, one byte at the front of every key. A replica merges, counts and relays relations that
  * it has never heard of like any other.
  */
 public final class Relation {

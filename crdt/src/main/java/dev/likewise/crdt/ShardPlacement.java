@@ -19,13 +19,13 @@ public record ShardPlacement(int shards, int spread) {
         }
     }
 
-    /** The shard of one edge: (hash(subject) + (hash(member) mod spread)) mod shards, unsigned and without wrapping. */
-    public int shardOf(EdgeKey key) {
+    /** The shard of one register: (hash(subject) + (hash(member) mod spread)) mod shards, unsigned and without wrapping. */
+    public int shardOf(RegisterKey key) {
         long member = spread == 1 ? 0 : Long.remainderUnsigned(SubjectHash.of(key.member()), spread);
         return shard(SubjectHash.of(key.subject().id()), member, shards);
     }
 
-    /** The shards that hold a subject's columns and edges, {@link #spread} of them. */
+    /** The shards that hold a subject's columns and registers, {@link #spread} of them. */
     public int[] shardsOf(Subject subject) {
         long hash = SubjectHash.of(subject.id());
         int[] found = new int[spread];

@@ -1,9 +1,9 @@
 package dev.likewise.crdt;
 
 /**
- * When and by whom an edge was last written: the total order that decides which of two writes wins.
+ * When and by whom a register was last written: the total order that decides which of two writes wins.
  *
- * <p>This is the only comparison of edges there is: local taps, remote edges, snapshots and repair all come through it.
+ * <p>This is the only comparison of registers there is: local taps, remote registers, snapshots and repair all come through it.
  * Time first; the replica id breaks ties by its text.
  *
  * @param time when, by the writer's hybrid clock or, for a late tap, by the finger
@@ -24,7 +24,7 @@ public record Stamp(HybridTimestamp time, ReplicaId replica) implements Comparab
         return byTime != 0 ? byTime : replica.compareTo(other.replica);
     }
 
-    /** The public version of an edge: sixteen hex digits, {@code @}, the replica; its text order is the stamp order. */
+    /** The public version of a register: sixteen hex digits, {@code @}, the replica; its text order is the stamp order. */
     @Override
     public String toString() {
         return time + "@" + replica;

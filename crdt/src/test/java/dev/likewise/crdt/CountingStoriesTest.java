@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a person would try first, in three regions. */
 class CountingStoriesTest {
-    private static final EdgeKey KEY = EdgeKey.like("p", "u");
+    private static final RegisterKey KEY = RegisterKey.like("p", "u");
     private static final Subject POST = KEY.subject();
 
     private final ModelReplica ap = region("ap");
@@ -24,8 +24,8 @@ class CountingStoriesTest {
     void aDoubleTapAcrossACutIsCountedOnceAfterTheHeal() {
         us.tap(KEY, true, ++clock);
         eu.tap(KEY, true, ++clock);
-        assertThat(us.edge(KEY).credits()).hasToString("{us/n1/a:+1}");
-        assertThat(eu.edge(KEY).credits()).hasToString("{eu/n1/a:+1}");
+        assertThat(us.register(KEY).credits()).hasToString("{us/n1/a:+1}");
+        assertThat(eu.register(KEY).credits()).hasToString("{eu/n1/a:+1}");
 
         us.hear(POST, eu.columns(POST));
         assertThat(us.columns(POST).count()).as("for a moment").isEqualTo(2);
@@ -42,11 +42,11 @@ class CountingStoriesTest {
     @Test
     void repeatedLikeLeavesTheCountAlone() {
         us.tap(KEY, true, ++clock);
-        Stamp first = us.edge(KEY).stamp();
+        Stamp first = us.register(KEY).stamp();
         us.tap(KEY, true, ++clock);
 
         assertThat(us.columns(POST).count()).isEqualTo(1);
-        assertThat(us.edge(KEY).stamp().isAfter(first))
+        assertThat(us.register(KEY).stamp().isAfter(first))
                 .as("the last tap must win")
                 .isTrue();
     }
@@ -55,8 +55,8 @@ class CountingStoriesTest {
     void anUnlikeOfNothingLeavesATombstoneWithoutCredits() {
         us.tap(KEY, false, ++clock);
 
-        assertThat(us.edge(KEY).isTombstone()).isTrue();
-        assertThat(us.edge(KEY).credits()).isEqualTo(Credits.NONE);
+        assertThat(us.register(KEY).isTombstone()).isTrue();
+        assertThat(us.register(KEY).credits()).isEqualTo(Credits.NONE);
         assertThat(us.columns(POST)).isEqualTo(PnVector.EMPTY);
     }
 
@@ -67,7 +67,7 @@ class CountingStoriesTest {
         eu.tap(KEY, false, ++clock);
 
         assertThat(eu.columns(POST).count()).isZero();
-        assertThat(eu.edge(KEY).credits()).hasToString("{eu/n1/a:-1, us/n1/a:+1}");
+        assertThat(eu.register(KEY).credits()).hasToString("{eu/n1/a:-1, us/n1/a:+1}");
         everybodyHearsEverybody();
         assertThatAllCount(0);
     }
@@ -78,7 +78,7 @@ class CountingStoriesTest {
         eu.hearAll(us, clock);
         eu.tap(KEY, false, ++clock);
 
-        ap.hear(KEY, eu.edge(KEY), clock);
+        ap.hear(KEY, eu.register(KEY), clock);
         ap.hear(POST, PnVector.EMPTY.with(eu.id(), eu.columns(POST).column(eu.id())));
 
         assertThat(ap.columns(POST).raw()).isEqualTo(-1);
@@ -144,19 +144,19 @@ class CountingStoriesTest {
             us.hearAll(eu, clock);
         }
         us.tap(KEY, true, ++clock);
-        Edge toggled = us.edge(KEY);
+        Register toggled = us.register(KEY);
         ap.tap(KEY, true, ++clock);
 
         assertThat(toggled.credits()).hasToString("{eu/n1/a:-5, us/n1/a:+6}");
-        assertThat(CountingRule.correction(toggled, ap.edge(KEY), us.id())).isEqualTo(-6);
-        assertThat(CountingRule.correction(toggled, ap.edge(KEY), eu.id())).isEqualTo(5);
+        assertThat(CountingRule.correction(toggled, ap.register(KEY), us.id())).isEqualTo(-6);
+        assertThat(CountingRule.correction(toggled, ap.register(KEY), eu.id())).isEqualTo(5);
         everybodyHearsEverybody();
         assertThatAllCount(1);
     }
 
     @Test
     void aRetiredColumnIsWhatTheEdgesSayEvenIfTheyNeverCame() {
-        EdgeKey other = EdgeKey.like("p", "v");
+        RegisterKey other = RegisterKey.like("p", "v");
         us.tap(KEY, true, ++clock);
         eu.hearAll(us, clock);
         us.tap(other, true, ++clock);
@@ -180,9 +180,9 @@ class CountingStoriesTest {
     }
 
     private static List<Consumer<ModelReplica>> deltasOf(ModelReplica from) {
-        Edge edge = from.edge(KEY);
+        Register register = from.register(KEY);
         PnVector own = PnVector.EMPTY.with(from.id(), from.columns(POST).column(from.id()));
-        return List.of(hearer -> hearer.hear(KEY, edge, 0), hearer -> hearer.hear(POST, own));
+        return List.of(hearer -> hearer.hear(KEY, register, 0), hearer -> hearer.hear(POST, own));
     }
 
     private static List<Consumer<ModelReplica>> stateOf(ModelReplica from) {

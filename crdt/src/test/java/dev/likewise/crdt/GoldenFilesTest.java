@@ -33,19 +33,19 @@ class GoldenFilesTest {
             GoldenFile.of(
                     Canonical.EDGE_KEY,
                     "edge_key",
-                    entry("plain", EdgeKey.like("post-1", "user-1")),
-                    entry("unicode", EdgeKey.like("ünï", "👍")),
-                    entry("longest", new EdgeKey(new Subject(255, "x".repeat(128)), "é".repeat(64)))),
+                    entry("plain", RegisterKey.like("post-1", "user-1")),
+                    entry("unicode", RegisterKey.like("ünï", "👍")),
+                    entry("longest", new RegisterKey(new Subject(255, "x".repeat(128)), "é".repeat(64)))),
             GoldenFile.of(
                     Canonical.EDGE,
                     "edge",
-                    entry("never", Edge.NEVER),
-                    entry("like", new Edge(EARLY, true, Credits.of(EU, 1))),
-                    entry("tombstone", new Edge(LATE, false, Credits.NONE)),
-                    entry("tombstone-of-two", new Edge(LATE, false, BOTH)),
+                    entry("never", Register.NEVER),
+                    entry("like", new Register(EARLY, true, Credits.of(EU, 1))),
+                    entry("tombstone", new Register(LATE, false, Credits.NONE)),
+                    entry("tombstone-of-two", new Register(LATE, false, BOTH)),
                     entry(
                             "toggled-in-turn",
-                            new Edge(LAST, true, Credits.of(EU, 65).plus(US, -64)))),
+                            new Register(LAST, true, Credits.of(EU, 65).plus(US, -64)))),
             GoldenFile.of(
                     Canonical.CREDITS,
                     "credits",
@@ -143,10 +143,10 @@ class GoldenFilesTest {
         String absent = "00";
         String credits = "02" + "07" + "61702f6e312f61" + "02" + "07" + "65752f6e312f61" + "01"; // ap +1, eu -1, zigzag
 
-        Edge edge = Canonical.EDGE.decode(HexFormat.of().parseHex(version + time + writer + absent + credits));
+        Register register = Canonical.EDGE.decode(HexFormat.of().parseHex(version + time + writer + absent + credits));
 
-        assertThat(edge.stamp()).hasToString("0000000000001001@eu/n1/a");
-        assertThat(edge.present()).isFalse();
-        assertThat(edge.credits()).hasToString("{ap/n1/a:+1, eu/n1/a:-1}");
+        assertThat(register.stamp()).hasToString("0000000000001001@eu/n1/a");
+        assertThat(register.present()).isFalse();
+        assertThat(register.credits()).hasToString("{ap/n1/a:+1, eu/n1/a:-1}");
     }
 }

@@ -29,7 +29,7 @@ class ShardPlacementTest {
         Property.of(info).check(2_000, random -> {
             int shards = random.between(1, ShardPlacement.MAX_SHARDS);
             ShardPlacement placement = new ShardPlacement(shards, random.between(1, Math.min(shards, 8)));
-            EdgeKey key = Values.EDGE_KEY.draw(random);
+            RegisterKey key = Values.EDGE_KEY.draw(random);
             int[] found = placement.shardsOf(key.subject());
 
             assertThat(found)
@@ -52,7 +52,7 @@ class ShardPlacementTest {
         ShardPlacement placement = new ShardPlacement(16, 1);
         int[] subjects = new int[16];
         for (int i = 0; i < 16_000; i++) {
-            subjects[placement.shardOf(EdgeKey.like("post-" + i, "u"))]++;
+            subjects[placement.shardOf(RegisterKey.like("post-" + i, "u"))]++;
         }
 
         assertThat(Arrays.stream(subjects)).allMatch(n -> n > 850 && n < 1_150);

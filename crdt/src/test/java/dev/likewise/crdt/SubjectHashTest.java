@@ -42,7 +42,7 @@ class SubjectHashTest {
         ShardPlacement alone = new ShardPlacement(16, 1);
 
         assertAll(subjects()
-                .map(row -> () -> assertThat(alone.shardOf(EdgeKey.like(row[0], "anybody")))
+                .map(row -> () -> assertThat(alone.shardOf(RegisterKey.like(row[0], "anybody")))
                         .as(row[0])
                         .isEqualTo(Integer.parseInt(row[2]))));
     }
@@ -53,7 +53,7 @@ class SubjectHashTest {
 
         assertAll(subjects()
                 .flatMap(row -> IntStream.range(1, members.length)
-                        .mapToObj(i -> () -> assertThat(spread.shardOf(EdgeKey.like(row[0], members[i])))
+                        .mapToObj(i -> () -> assertThat(spread.shardOf(RegisterKey.like(row[0], members[i])))
                                 .as("%s, %s", row[0], members[i])
                                 .isEqualTo(Integer.parseInt(row[MEMBERS_FROM + i - 1])))));
     }

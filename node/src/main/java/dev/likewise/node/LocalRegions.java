@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes of one process, one a region, for the one among them that serves all of them under {@code /_dev/}, and the
- * console. In development only. Safe for all threads.
+ * The nodes of one process, one a region, for development. One of them serves the console, and all the others under {@code
+ * /_dev/}. Safe for all threads.
  */
 public final class LocalRegions implements Neighbours {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
 
-    /** Takes a region's node, or another one in the place of the one before. */
+    /** Adds a region's node, or replaces it. */
     public synchronized void add(String region, Node node) {
         nodes.put(region, node);
     }

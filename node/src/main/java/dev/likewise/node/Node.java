@@ -8,9 +8,10 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.config.MemoryShares;
-import dev.likewise.node.config.Settings;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.NodeHttp;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.peer.Addresses;
+import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -21,18 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node, from {@link #start} to {@link #close}. Safe for all threads.
+ * A running node, from {@link #start} to {@link #close}. Safe for all threads.
  *
- * <p>It lives as one replica after the other: when a life ends because its disk cannot be trusted any more, or because it
- * was retired, the node starts over under the same addresses; see {@link StartOver}. What this class gives out is of the
- * life that lasts, so ask for it each time.
+ * <p>When its replica must not continue, because its disk is in doubt or it is retired, the node replaces its {@link
+ * NodeInstance} and keeps its addresses. All getters return parts of the current instance, so do not keep the results.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final String DIRECT_MEMORY = "io.netty.maxDirectMemory";
 
     static {
-        // Netty reads it once, and would take as much as the heap may have, beside the heap.
+        // Netty reads this property once. Its default is the size of the heap, in addition to the heap.
         if (System.getProperty(DIRECT_MEMORY) == null) {
             System.setProperty(DIRECT_MEMORY, "" + MemoryShares.here().direct());
         }
@@ -40,30 +40,31 @@ public final class Node implements AutoCloseable {
 
     private final NodeConfig config;
     private final Optional<LocalRegions> regions;
-    private final ReentrantLock lives = new ReentrantLock();
+    private final ReentrantLock replacing = new ReentrantLock();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Life life;
+    private volatile NodeInstance instance;
 
     private Node(NodeConfig config, Optional<LocalRegions> regions) {
         this.regions = regions;
-        lives.lock();
+        config.warnings().forEach(LOG::warn);
+        replacing.lock();
         try {
-            Life first = Life.start(config, regions, this::ended);
-            // Whoever was told where this node is has to find its next life there.
-            this.config = config.with("http", Addresses.text(first.httpAddress()))
-                    .with("admin", Addresses.text(first.adminAddress()))
-                    .with("gossip", Addresses.text(first.gossipAddress()));
-            this.life = first;
+            NodeInstance first = NodeInstance.start(config, regions, this::ended);
+            // The next instance listens on the same ports, also where the system chose them.
+            this.config = config.with("http", Addresses.advertised(first.httpAddress()))
+                    .with("admin", Addresses.advertised(first.adminAddress()))
+                    .with("gossip", Addresses.advertised(first.gossipAddress()));
+            this.instance = first;
         } finally {
-            lives.unlock();
+            replacing.unlock();
         }
     }
 
     /**
-     * Starts a node and returns when it takes requests; a newcomer then still refuses taps, see {@link NodeView#notReady}.
-     * Blocks for the disk.
+     * Starts a node and returns when it takes requests. A node that still fetches its cluster's data refuses taps, see {@link
+     * NodeView#notReady}. Blocks for the disk.
      *
-     * @throws StartException if the settings and what is there do not fit: an address in use, another node's directory
+     * @throws StartException if the settings do not fit: an address is in use, or the directory belongs to another node
      * @throws StoreException if the disk fails
      */
     public static Node start(NodeConfig config) {
@@ -71,38 +72,38 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * As {@link #start(NodeConfig)}, with the console on the public port, and all nodes of this process below it.
+     * Starts a node as {@link #start(NodeConfig)}; its public port also serves the console and all nodes of this process.
      *
-     * @param regions those nodes; more may be added later, this one too
+     * @param regions the nodes of this process; nodes may be added later, this one too
      */
     public static Node start(NodeConfig config, LocalRegions regions) {
         return new Node(config, Optional.of(regions));
     }
 
-    /** A life has ended; the thread that says so is one of its own. */
-    private void ended(Life doubted, String why) {
+    /** An instance must not continue. A new thread replaces it, because the caller is one of the instance's own threads. */
+    private void ended(NodeInstance doubted, String why) {
         LOG.error("starting over: {}", why);
         new Thread(() -> startOver(doubted, why), "likewise-start-over").start();
     }
 
-    private void startOver(Life doubted, String why) {
-        lives.lock();
+    private void startOver(NodeInstance doubted, String why) {
+        replacing.lock();
         try {
-            // It goes on with its reads until the disk has taken this, and has room for what comes then.
+            // The old instance serves reads until the disk has taken the note and has room for the next one.
             if (untilDone(() -> doubted.giveUp(why))) {
                 doubted.end();
-                untilDone(() -> life = Life.start(config, regions, this::ended));
+                untilDone(() -> instance = NodeInstance.start(config, regions, this::ended));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            lives.unlock();
+            replacing.unlock();
         }
     }
 
-    /** Tries until it is done; false if this node is closed before. */
+    /** Repeats a step until it succeeds; false if this node is closed before. */
     private boolean untilDone(Runnable step) throws InterruptedException {
-        long retryMillis = config.get(Settings.STORE_RETRY);
+        long retryMillis = config.settings().engine().storeRetryMillis();
         String last = "";
         do {
             try {
@@ -119,67 +120,67 @@ public final class Node implements AutoCloseable {
         return false;
     }
 
-    /** Both HTTP servers; empty while there are none. */
+    /** Both HTTP servers; empty while the node starts over. */
     Optional<NodeHttp> servers() {
-        return life.servers();
+        return instance.servers();
     }
 
-    /** Where clients are served. */
+    /** The public port. */
     public InetSocketAddress httpAddress() {
-        return life.httpAddress();
+        return instance.httpAddress();
     }
 
-    /** Where operators are served. */
+    /** The admin port. */
     public InetSocketAddress adminAddress() {
-        return life.adminAddress();
+        return instance.adminAddress();
     }
 
-    /** Where other nodes connect. */
+    /** The port for other nodes. */
     public InetSocketAddress gossipAddress() {
-        return life.gossipAddress();
+        return instance.gossipAddress();
     }
 
     public Taps taps() {
-        return life.taps();
+        return instance.backend().taps();
     }
 
     public Reads reads() {
-        return life.reads();
+        return instance.backend().reads();
     }
 
     public NodeView view() {
-        return life.view();
+        return instance.backend().view();
     }
 
     public Audits audits() {
-        return life.audits();
+        return instance.backend().audits();
     }
 
     public Retirements retirements() {
-        return life.retirements();
+        return instance.backend().retirements();
     }
 
     public Backups backups() {
-        return life.backups();
+        return instance.backend().backups();
     }
 
-    /** Faults to put on this node; empty unless the setting {@code chaos} is on. */
+    /** Faults that tests put on this node; empty unless the setting {@code chaos} is on. */
     public Optional<Faults> faults() {
-        return life.faults();
+        return instance.backend().faults();
     }
 
     /**
-     * Stops: refuses taps, answers those it took, sends what no peer has yet if any peer is there, closes. Blocks for as
-     * long as the settings allow that to take. Closing twice does nothing.
+     * Stops the node: refuses new taps, answers the taps under way, sends its records to a peer if one is up, and closes. Blocks
+     * within the limits of the settings. A second call does nothing.
      */
     @Override
     public void close() {
         closed.countDown();
-        lives.lock();
+        replacing.lock();
         try {
-            life.close();
+            instance.close();
         } finally {
-            lives.unlock();
+            replacing.unlock();
         }
     }
 }

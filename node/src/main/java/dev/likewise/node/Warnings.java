@@ -2,7 +2,7 @@ package dev.likewise.node;
 
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.peer.PeerLinks;
-import dev.likewise.node.tls.CertificateTerm;
+import dev.likewise.node.security.CertificateTerm;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What does no harm yet, or harm that no answer shows, and needs an operator: certificates that end, files that cannot be read
- * again, a proxy that is limited as if it were one client. Each is a sentence that says what to do. The node's status has all of
- * them; the log has each once a day, for as long as it holds. Safe for all threads.
+ * Problems that an operator must solve although the node is ready: certificates that expire, key files that became unreadable,
+ * a proxy that is limited like a single client. Each is a sentence that says what to do. The node's status lists all of them;
+ * the log repeats each once a day. Safe for all threads.
  */
 final class Warnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
@@ -49,7 +49,7 @@ final class Warnings implements AutoCloseable {
         thread.scheduleWithFixedDelay(() -> log(all()), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** How long all certificates hold that this node shows to others. */
+    /** The validity of all certificates that this node presents. */
     List<CertificateTerm> certificates() {
         return Stream.concat(
                         http.get().stream().flatMap(servers -> servers.certificates().stream()),
@@ -57,7 +57,7 @@ final class Warnings implements AutoCloseable {
                 .toList();
     }
 
-    /** Why files as they are now cannot be used, a sentence each. */
+    /** Why changed files are unusable, a sentence each. */
     List<String> fileTroubles() {
         return Stream.concat(
                         http.get().stream().flatMap(servers -> servers.fileTroubles().stream()),
@@ -65,7 +65,7 @@ final class Warnings implements AutoCloseable {
                 .toList();
     }
 
-    /** All that holds now. */
+    /** All current warnings. */
     List<String> all() {
         Instant now = clock.instant();
         return Stream.of(
@@ -78,7 +78,7 @@ final class Warnings implements AutoCloseable {
                 .toList();
     }
 
-    /** Says what was not said within a day. */
+    /** Logs the warnings that were not logged within a day. */
     void log(List<String> warnings) {
         Instant now = clock.instant();
         said.values().removeIf(at -> !now.isBefore(at.plus(AGAIN)));

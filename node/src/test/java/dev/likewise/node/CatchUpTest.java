@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import dev.likewise.node.config.Setting;
-import dev.likewise.node.config.Settings;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Promtool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentTest {
     private static final Path DOCKER = Path.of(System.getProperty("likewise.root", ".."), "docker");
     private static final Set<String> SETTINGS =
-            Settings.ALL.stream().map(Setting::name).collect(Collectors.toSet());
+            NodeConfig.of("c", "r", "n", Path.of("d")).effective().keySet();
     private static final Set<String> MADE_BY_SECRETS = Set.of(
             "jwt.secret", "admin.token", "authority.pem", "us.pem", "us.key", "eu.pem", "eu.key", "ap.pem", "ap.key");
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.api.DiskFault;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,10 @@ package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.BackupName;
+import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Scrape;
-import dev.likewise.node.tls.TestAuthority;
+import dev.likewise.node.security.TestAuthority;
 import java.nio.file.Path;
 
 /** What two nodes show that have done a little of everything. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.disk.Trees;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
-import dev.likewise.node.api.DiskFault;
-import dev.likewise.node.log.CapturedLog;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.store.Tampering;
-import dev.likewise.replication.port.StoreException;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -34,7 +34,7 @@ class LoggedReplicationTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String USER = "zq7-ann-of-the-log";
     private static final String POST = "zq7-sunrise-of-the-log";
-    private static final EdgeKey LIKE = EdgeKey.like(POST, USER);
+    private static final RegisterKey LIKE = RegisterKey.like(POST, USER);
 
     @TempDir
     Path dir;

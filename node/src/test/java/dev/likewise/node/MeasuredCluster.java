@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Scrape;
 import java.io.IOException;
 import java.net.URI;

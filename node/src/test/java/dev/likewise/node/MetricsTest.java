@@ -225,7 +225,7 @@ class MetricsTest {
                         .containsExactly(0.0));
         double corrections = scrape(cluster.us).sum("likewise_corrections_total")
                 + scrape(cluster.eu).sum("likewise_corrections_total");
-        double edges = scrape(cluster.us).sum("likewise_link_edges_total", "direction", "out");
+        double registers = scrape(cluster.us).sum("likewise_link_edges_total", "direction", "out");
         cluster.tap(cluster.us, "POST", "both", "double");
         cluster.tap(cluster.eu, "POST", "both", "double");
         awaitIn(cluster.us, scrape -> {
@@ -248,7 +248,7 @@ class MetricsTest {
             assertThat(scrape.sum("likewise_unsent_records")).isZero();
             assertThat(scrape.sum("likewise_link_edges_total", "direction", "out"))
                     .as("edges")
-                    .isGreaterThan(edges);
+                    .isGreaterThan(registers);
         });
         // Both have counted it, and one takes it back.
         awaitIn(

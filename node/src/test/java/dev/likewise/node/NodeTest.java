@@ -9,11 +9,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.LinkFault;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -194,7 +195,8 @@ class NodeTest {
                     .with("found", "true")
                     .with("window-bytes", "1KiB")
                     .with("pull-bytes", "1KiB")
-                    .with("turn-inputs", "50"));
+                    .with("turn-inputs", "50")
+                    .with("turn-peer-inputs", "50"));
             Node eu = cluster.found("eu");
             await().atMost(LIMIT).until(() -> isUp(us));
             us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
@@ -208,12 +210,12 @@ class NodeTest {
                     .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, 100, 0, 0, 0, 0));
             us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.IN, false, 0, 0, 0, 0, 0));
 
-            List<EdgeKey> all = IntStream.range(0, 2_000)
-                    .mapToObj(i -> EdgeKey.like("p1", "u" + i))
+            List<RegisterKey> all = IntStream.range(0, 2_000)
+                    .mapToObj(i -> RegisterKey.like("p1", "u" + i))
                     .toList();
             await().atMost(LIMIT).until(() -> count(eu, "p1") == 2_000);
             assertThat(eu.reads().registers(all).stream()
-                            .filter(register -> !register.isNone())
+                            .filter(stored -> !stored.isNone())
                             .count())
                     .as("members that were there already when all were counted")
                     .isLessThan(2_000);

@@ -5,18 +5,18 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.LinkFault;
 import dev.likewise.node.store.Tampering;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlantedDriftTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Subject POST = Subject.post("p1");
-    private static final EdgeKey OF_US = EdgeKey.like("p1", "u0");
+    private static final RegisterKey OF_US = RegisterKey.like("p1", "u0");
     private static final int USERS = 30;
 
     @TempDir
@@ -134,7 +134,7 @@ class PlantedDriftTest {
             assertThat(report.inFlight()).isEmpty();
             assertThat(report.shards())
                     .hasSize(4)
-                    .allSatisfy(shard -> assertThat(shard.applied())
+                    .allSatisfy(shard -> assertThat(shard.vector())
                             .isEqualTo(cluster.get(region)
                                     .view()
                                     .shards()
@@ -157,7 +157,7 @@ class PlantedDriftTest {
         AuditFinding column = only(found, Kind.OWN_COLUMN);
         assertThat(column.found() - column.expected()).isEqualTo(positive - negative);
         assertThat(column.repaired()).isFalse();
-        assertThat(column.subject()).contains(POST);
+        assertThat(column.post()).contains(POST);
         assertThat(column.replica()).contains(us.view().self());
         assertThat(only(found, Kind.COUNT).expected()).isEqualTo(USERS - 3);
         assertThat(us.audits().summary().driftPosts()).isEqualTo(1);
@@ -183,7 +183,7 @@ class PlantedDriftTest {
         AuditReport report = audit(us, true, "p2", "p3");
         assertThat(report.drift())
                 .isNotEmpty()
-                .allMatch(finding -> finding.subject().equals(Optional.of(Subject.post("p2"))) && finding.repaired());
+                .allMatch(finding -> finding.post().equals(Optional.of(Subject.post("p2"))) && finding.repaired());
         assertThat(count(us, "p2")).isEqualTo(USERS);
         assertThat(count(us, "p1")).isEqualTo(USERS + 2);
     }
@@ -215,10 +215,11 @@ class PlantedDriftTest {
     @Test
     void missingRowOfAMembersListIsMadeAnew() {
         Node us = tamper(
-                "us", store -> store.memberRow(OF_US, store.edge(OF_US).stamp().time(), false));
+                "us",
+                store -> store.memberRow(OF_US, store.register(OF_US).stamp().time(), false));
         AuditReport found = audit(us, false);
         assertThat(kinds(found)).containsExactly(Kind.MEMBER_ROW_MISSING);
-        assertThat(only(found, Kind.MEMBER_ROW_MISSING).member()).isEqualTo("u0");
+        assertThat(only(found, Kind.MEMBER_ROW_MISSING).user()).isEqualTo("u0");
         assertThat(only(found, Kind.MEMBER_ROW_MISSING).repaired()).isFalse();
 
         assertThat(audit(us, true).drift()).singleElement().matches(AuditFinding::repaired);
@@ -227,14 +228,14 @@ class PlantedDriftTest {
 
     @Test
     void rowThatNoRegisterStandsBehindIsErased() {
-        EdgeKey never = EdgeKey.like("p1", "never");
+        RegisterKey never = RegisterKey.like("p1", "never");
         Node us = tamper("us", store -> {
             store.memberRow(never, HybridTimestamp.ofMicros(7), true);
             store.memberRow(OF_US, HybridTimestamp.ofMicros(8), true);
         });
         AuditReport found = audit(us, false);
         assertThat(kinds(found)).containsExactly(Kind.MEMBER_ROW_STRAY, Kind.MEMBER_ROW_STRAY);
-        assertThat(found.drift()).extracting(AuditFinding::member).containsExactlyInAnyOrder("never", "u0");
+        assertThat(found.drift()).extracting(AuditFinding::user).containsExactlyInAnyOrder("never", "u0");
 
         assertThat(audit(us, true).drift()).hasSize(2).allMatch(AuditFinding::repaired);
         assertAllAgreeAndAreClean(USERS - 3);

@@ -5,10 +5,11 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.store.Tampering;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ class PlantedLossTest {
         return MeasuredCluster.scrape(node).sum("likewise_digest_mismatches_total");
     }
 
-    private static boolean isLiked(Node node, EdgeKey key) {
-        return node.reads().registers(List.of(key)).get(0).edge().present();
+    private static boolean isLiked(Node node, RegisterKey key) {
+        return node.reads().registers(List.of(key)).get(0).register().present();
     }
 
     @Test
@@ -48,8 +49,8 @@ class PlantedLossTest {
             }
             TestCluster.await(answers);
             cluster.awaitConverged();
-            EdgeKey own = EdgeKey.like("p1", "u0");
-            EdgeKey others = EdgeKey.like("p1", "u1");
+            RegisterKey own = RegisterKey.like("p1", "u0");
+            RegisterKey others = RegisterKey.like("p1", "u1");
             cluster.stop("us");
             try (Tampering tampering = Tampering.with(dir.resolve("us"))) {
                 tampering.eraseEdge(own);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.proxy.Proxy;
 import java.io.IOException;

@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
-import dev.likewise.node.api.ShardDigest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.LinkFault;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -85,9 +85,9 @@ class SessionHopTest {
 
     private static boolean register(Node node, String post) {
         return node.reads()
-                .registers(List.of(EdgeKey.like(post, "hopper")))
+                .registers(List.of(RegisterKey.like(post, "hopper")))
                 .get(0)
-                .edge()
+                .register()
                 .present();
     }
 

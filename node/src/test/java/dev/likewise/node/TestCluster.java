@@ -1,12 +1,12 @@
 package dev.likewise.node;
 
-import dev.likewise.crdt.EdgeKey;
-import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.Accepted;
-import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 
 /** Some nodes in this process, one a region, on free ports and real disks. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int POSTS = 5;
 
@@ -29,12 +29,12 @@ final class TestCluster implements AutoCloseable {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final LocalRegions regions = new LocalRegions();
 
-    TestCluster(Path dir) {
+    public TestCluster(Path dir) {
         this.dir = dir;
     }
 
     /** The settings of a region's node: free ports, quick links, all nodes that run as peers, backups beside the data. */
-    NodeConfig config(String region) {
+    public NodeConfig config(String region) {
         NodeConfig config = NodeConfig.of("test", region, region + "-1", dir.resolve(region))
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
@@ -58,17 +58,17 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a region's node as one of the first. */
-    Node found(String region) {
+    public Node found(String region) {
         return start(config(region).with("found", "true"));
     }
 
     /** As {@link #found}, and it serves all nodes under its public port, as the first one of {@code dev}. */
-    Node foundForAll(String region) {
+    public Node foundForAll(String region) {
         NodeConfig config = config(region).with("found", "true");
         return taken(config, Node.start(config, regions));
     }
 
-    Node start(NodeConfig config) {
+    public Node start(NodeConfig config) {
         return taken(config, Node.start(config));
     }
 
@@ -82,18 +82,18 @@ final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    void stop(String region) {
+    public void stop(String region) {
         nodes.remove(region).close();
     }
 
-    Node get(String region) {
+    public Node get(String region) {
         return nodes.get(region);
     }
 
     /** Taps; the answer comes when the tap is durable. */
-    static CompletableFuture<TapResult> tap(Node node, String post, String user, boolean like) {
+    public static CompletableFuture<TapResult> tap(Node node, String post, String user, boolean like) {
         CompletableFuture<TapResult> answer = new CompletableFuture<>();
-        PendingTap pending = new PendingTap() {
+        PendingTap pending = new PendingTap(TapRequest.plain(RegisterKey.like(post, user), like, TapRequest.Age.now())) {
             @Override
             public Executor executor() {
                 return Runnable::run;
@@ -110,7 +110,7 @@ final class TestCluster implements AutoCloseable {
             }
         };
         Accepted accepted =
-                node.taps().submit(new Input.Tap(EdgeKey.like(post, user), like, HybridTimestamp.ZERO, 0, pending));
+                node.taps().submit(pending);
         if (accepted != Accepted.TAKEN) {
             throw new AssertionError(accepted + " " + node.taps().refusal());
         }
@@ -118,7 +118,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Likes of the users so numbered, spread over a few posts; all of them durable on return. */
-    static void likes(Node node, int from, int to) throws Exception {
+    public static void likes(Node node, int from, int to) throws Exception {
         List<CompletableFuture<TapResult>> answers = new ArrayList<>();
         for (int user = from; user < to; user++) {
             answers.add(tap(node, "p" + user % POSTS, "u" + user, true));
@@ -127,7 +127,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** What {@link #likes} come to, as a node counts them. */
-    static long total(Node node) {
+    public static long total(Node node) {
         long total = 0;
         for (int post = 0; post < POSTS; post++) {
             total += count(node, "p" + post);
@@ -136,7 +136,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Waits until each of these nodes counts so many. */
-    static void awaitTotals(long expected, Node... nodes) {
+    public static void awaitTotals(long expected, Node... nodes) {
         for (Node node : nodes) {
             Awaitility.await()
                     .atMost(LIMIT)
@@ -144,23 +144,23 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    static void await(List<CompletableFuture<TapResult>> answers) throws Exception {
+    public static void await(List<CompletableFuture<TapResult>> answers) throws Exception {
         for (CompletableFuture<TapResult> answer : answers) {
             answer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
-    static long count(Node node, String post) {
+    public static long count(Node node, String post) {
         return node.reads().columns(Subject.post(post)).count();
     }
 
     /** Waits until all nodes have the same registers and columns. */
-    void awaitConverged() {
+    public void awaitConverged() {
         awaitSame(node -> node.view().digests());
     }
 
     /** Waits until something is the same of all nodes. */
-    void awaitSame(Function<Node, ?> something) {
+    public void awaitSame(Function<Node, ?> something) {
         Awaitility.await()
                 .atMost(LIMIT)
                 .until(() -> nodes.values().stream().map(something).distinct().count() == 1);

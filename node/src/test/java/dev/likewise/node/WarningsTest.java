@@ -3,10 +3,10 @@ package dev.likewise.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.api.BackupName;
-import dev.likewise.node.log.CapturedLog;
+import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.prometheus.Scrape;
-import dev.likewise.node.tls.TestAuthority;
+import dev.likewise.node.security.CapturedLog;
+import dev.likewise.node.security.TestAuthority;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

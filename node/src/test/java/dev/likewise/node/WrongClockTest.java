@@ -5,7 +5,7 @@ import static dev.likewise.node.TestCluster.tap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -64,10 +64,11 @@ class WrongClockTest {
             assertThat(count(ap, "p")).as("reads go on").isEqualTo(2);
 
             TapResult undone = like(us, "p", "u", false);
-            assertThat(undone.edge().stamp().isAfter(off.edge().stamp())).isTrue();
+            assertThat(undone.register().stamp().isAfter(off.register().stamp()))
+                    .isTrue();
             TapResult other = like(us, "q", "v", true);
-            assertThat(other.edge().stamp().time().micros()
-                            - before.edge().stamp().time().micros())
+            assertThat(other.register().stamp().time().micros()
+                            - before.register().stamp().time().micros())
                     .as("the clock of us has gone on as time does")
                     .isBetween(0L, LIMIT.toNanos() / 1_000 + DRIFT_MICROS);
             cluster.awaitConverged();

@@ -1,6 +1,6 @@
 package dev.likewise.simulations;
 
-import dev.likewise.cli.WrongUse;
+import dev.likewise.cli.ErrorReport;
 import dev.likewise.simulations.chaos.ChaosCommand;
 import dev.likewise.simulations.sim.SimCommand;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class Main {
     }
 
     private static int wrongUse(ParameterException e, PrintWriter err) {
-        err.println("likewise: " + WrongUse.sentence(e));
+        err.println("likewise: " + ErrorReport.sentence(e));
         return ExitCode.USAGE;
     }
 }

@@ -79,7 +79,7 @@ class ArchitectureTest {
             .resideInAPackage("dev.likewise.node.http..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("dev.likewise.node.runtime..", "dev.likewise.node.store..", "dev.likewise.node.peer..");
+            .resideInAnyPackage("dev.likewise.node.engine..", "dev.likewise.node.store..", "dev.likewise.node.peer..");
 
     @ArchTest
     static final ArchRule THE_CORE_HAS_NO_TIME_THREADS_LOGS_OR_CHANCE = noClasses()
@@ -107,7 +107,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("dev.likewise.node.metrics..")
             .and()
-            .doNotHaveFullyQualifiedName("dev.likewise.node.Life")
+            .doNotHaveFullyQualifiedName("dev.likewise.node.NodeInstance")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.likewise.node.metrics..");

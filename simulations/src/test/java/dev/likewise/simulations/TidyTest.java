@@ -40,7 +40,7 @@ class TidyTest {
     void onlyAdaptersReadTheWallClockOrMakeRandomness() throws IOException {
         assertThat(linesWith(WALL_CLOCK, path -> path.contains("/src/main/")))
                 .as("take the time or a generator as an argument, or add the adapter to this list")
-                .allMatch(line -> line.contains("/node/src/main/java/dev/likewise/node/runtime/SystemClock.java")
+                .allMatch(line -> line.contains("/node/src/main/java/dev/likewise/node/engine/SystemClock.java")
                         || line.contains("/cli/src/main/"));
     }
 

@@ -1,7 +1,17 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.http.HttpCall;
 import dev.likewise.cli.http.Trust;
-import dev.likewise.cli.json.JsonText;
+import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.HotPosts.HotPost;
+import dev.likewise.node.api.MemberStatus;
+import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.api.NodeView.ShardDigest;
+import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -10,22 +20,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The admin port of one node. Safe for all threads; every call blocks and throws {@link Unreachable} or {@link Refused}. */
+/** The admin port of one node. Safe for all threads. Every call blocks, and throws {@link Unreachable} or {@link Refused}. */
 public final class AdminClient implements AutoCloseable {
-    /** The most posts that {@link #top} gives. */
-    public static final int TOP_MAX = 100;
-
     private static final int NOT_FOUND = 404;
 
     private final Caller caller;
     private final Who who;
 
-    /** @param who only its token matters here */
+    /** @param who only its token is used */
     public AdminClient(URI url, Who who, Duration timeout, Consumer<String> trace) {
         this(url, false, who, Trust.USUAL, timeout, trace);
     }
 
-    /** @param assumed whether nobody said that a node is there; then errors say how to start one */
+    /** @param assumed whether the URL is the default; errors then say how to start a node */
     public AdminClient(URI url, boolean assumed, Who who, Trust trust, Duration timeout, Consumer<String> trace) {
         this.caller = new Caller(url, "--admin", assumed, trust, timeout, trace);
         this.who = new Who(Optional.empty(), who.token(), Optional.empty());
@@ -35,49 +42,39 @@ public final class AdminClient implements AutoCloseable {
         return caller.url();
     }
 
-    /** Vectors and digests of all shards; the node reads its whole store for it. */
-    public NodeState state() {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "state")), NodeState::of)
-                .value();
+    private HttpCall get(String... path) {
+        return who.call("GET", path);
     }
 
-    /** Begins an audit; of everything if no posts are named. */
-    public Answer<AuditAnswer> startAudit(List<String> posts, boolean repair) {
-        Map<String, Object> wanted = new LinkedHashMap<>();
-        if (!posts.isEmpty()) {
-            wanted.put("posts", posts);
-        }
-        wanted.put("repair", repair);
-        return caller.send(
-                who.call("POST", Target.of("v1", "admin", "audit")).withJson(JsonText.of(wanted)), AuditAnswer::of);
+    private HttpCall post(String path, Map<String, ?> body) {
+        return who.call("POST", "v1", "admin", path).withJson(JsonText.of(body));
     }
 
-    /** An audit as far as it is. */
-    public Answer<AuditAnswer> audit(String id) {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "audits", id)), AuditAnswer::of);
-    }
-
-    /** All replicas that are or were members, as far as the node has heard. */
-    public List<MemberEntry> members() {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "members")), MemberEntry::listOf)
-                .value();
-    }
-
-    /** The id of the node's own replica. */
+    /** The id of the node's replica. */
     public String self() {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "status")), json -> json.text("replica"))
+        return caller.send(get("v1", "admin", "status"), json -> json.text("replica"))
                 .value();
     }
 
-    /** The node in one screen. */
     public Answer<NodeStatus> status() {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "status")), NodeStatus::of);
+        return caller.send(get("v1", "admin", "status"), NodeStatus.class);
     }
 
-    /** What the node counts and measures; empty if it has no metrics. */
+    /** The node's links. */
+    public Answer<List<PeerStatus>> peers() {
+        return caller.send(get("v1", "admin", "peers"), json -> json.list("peers", PeerStatus.class));
+    }
+
+    /** All present and former members, as far as the node knows. */
+    public List<MemberStatus> members() {
+        return caller.send(get("v1", "admin", "members"), json -> json.list("members", MemberStatus.class))
+                .value();
+    }
+
+    /** The node's metrics; empty if it has none. */
     public Optional<Metrics> metrics() {
         try {
-            return Optional.of(caller.sendForLines(who.call("GET", Target.of("metrics")), Metrics::of));
+            return Optional.of(caller.sendForText(get("metrics"), Metrics::of));
         } catch (Refused e) {
             if (e.status() == NOT_FOUND) {
                 return Optional.empty();
@@ -87,58 +84,66 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * The posts that get the most taps at this node.
+     * The posts with the most taps on this node.
      *
-     * @param n how many, from 1 to {@link #TOP_MAX}
+     * @param n how many, from 1 to {@link HotPosts#POSTS_MAX}
      */
-    public Answer<TopPosts> top(int n) {
+    public Answer<List<HotPost>> top(int n) {
         return caller.send(
-                who.call("GET", Target.of("v1", "admin", "top").with("n", Integer.toString(n))), TopPosts::of);
+                get("v1", "admin", "top").withQuery("n", Integer.toString(n)),
+                json -> json.list("posts", HotPost.class));
     }
 
-    /** A setting of the node as text; empty if it has no value, or is not known to the node. */
+    /** A setting of the node as text; empty if it has no value or the node does not know it. */
     public Optional<String> setting(String name) {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "config")), json -> json.object("settings"))
+        return caller.send(get("v1", "admin", "config"), json -> json.object("settings"))
                 .value()
                 .optionalText(name)
                 .filter(text -> !text.isEmpty());
     }
 
-    /** The node's links. */
-    public List<PeerEntry> peers() {
-        return caller.send(who.call("GET", Target.of("v1", "admin", "peers")), PeerEntry::listOf)
-                .value();
+    /** Digests of all shards. The node reads its whole store for this. */
+    public Answer<List<ShardDigest>> digests() {
+        return caller.send(get("v1", "admin", "state"), json -> json.list("shards", ShardDigest.class));
     }
 
-    /** Takes a replica out of the cluster for good. */
-    public RetireAnswer retire(String replica) {
-        return caller.send(
-                        who.call("POST", Target.of("v1", "admin", "retire"))
-                                .withJson(JsonText.of(Map.of("replica", replica))),
-                        RetireAnswer::of)
-                .value();
+    /** Begins an audit of some posts, or of everything if there are none. */
+    public Answer<AuditReport> startAudit(List<String> posts, boolean repair) {
+        Map<String, Object> wanted = new LinkedHashMap<>();
+        if (!posts.isEmpty()) {
+            wanted.put("posts", posts);
+        }
+        wanted.put("repair", repair);
+        return caller.send(post("audit", wanted), AuditReport.class);
+    }
+
+    /** The report of an audit, which may still run. */
+    public Answer<AuditReport> audit(String id) {
+        return caller.send(get("v1", "admin", "audits", id), AuditReport.class);
+    }
+
+    /** Removes a replica from the cluster permanently. */
+    public Answer<Retired> retire(String replica) {
+        return caller.send(post("retire", Map.of("replica", replica)), Retired.class);
     }
 
     /**
-     * Has the node copy its store into its directory for backups, and waits for that.
+     * Copies the node's store into its backup directory, and waits.
      *
-     * @param within how long to wait; the node goes on after that
+     * @param within the timeout; the node continues after it
      */
-    public Answer<BackupAnswer> backUp(String name, Duration within) {
-        return caller.send(
-                who.call("POST", Target.of("v1", "admin", "backup")).withJson(JsonText.of(Map.of("name", name))),
-                within,
-                BackupAnswer::of);
+    public Answer<Backup> backUp(String name, Duration within) {
+        return caller.send(post("backup", Map.of("name", name)), within, json -> json.as(Backup.class));
     }
 
     /** Puts a fault on the link to a peer. */
     public void putLink(String peer, Map<String, ?> fault) {
-        caller.send(who.call("PUT", Target.of("v1", "admin", "links", peer)).withJson(JsonText.of(fault)));
+        caller.send(who.call("PUT", "v1", "admin", "links", peer).withJson(JsonText.of(fault)));
     }
 
-    /** Takes all faults off the link to a peer. */
+    /** Removes all faults from the link to a peer. */
     public void healLink(String peer) {
-        caller.send(who.call("DELETE", Target.of("v1", "admin", "links", peer)));
+        caller.send(who.call("DELETE", "v1", "admin", "links", peer));
     }
 
     @Override

@@ -4,9 +4,8 @@ import dev.likewise.cli.http.HttpAnswer;
 import dev.likewise.cli.http.HttpCall;
 import dev.likewise.cli.http.HttpPool;
 import dev.likewise.cli.http.Trust;
-import dev.likewise.cli.json.JsonException;
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonObject;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.URI;
@@ -15,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Sends calls to one port of one node and sorts the answers into values, {@link Refused} and {@link Unreachable}. */
+/** Sends calls to one port of one node. The result is a value, or {@link Refused} or {@link Unreachable} is thrown. */
 final class Caller implements AutoCloseable {
     private final HttpPool pool;
     private final String option;
@@ -24,11 +23,10 @@ final class Caller implements AutoCloseable {
     private final Consumer<String> trace;
 
     /**
-     * @param option what names the URL on the command line
-     * @param assumed whether it was not named, but is where nodes usually are
-     * @param trust whose certificates are believed
+     * @param option the command line option for the URL
+     * @param assumed whether the URL is the default, not given by the user
      * @param timeout of each call
-     * @param trace is told of each call
+     * @param trace gets a line for each call
      */
     Caller(URI url, String option, boolean assumed, Trust trust, Duration timeout, Consumer<String> trace) {
         this.pool = new HttpPool(url, trust);
@@ -42,39 +40,46 @@ final class Caller implements AutoCloseable {
         return pool.base();
     }
 
-    /** Sends a call whose answer is of no interest beyond success. */
+    /** Sends a call and ignores the body of the answer. */
     void send(HttpCall call) {
         success(call, timeout);
+    }
+
+    <T extends Record> Answer<T> send(HttpCall call, Class<T> type) {
+        return send(call, timeout, json -> json.as(type));
     }
 
     <T> Answer<T> send(HttpCall call, Function<JsonObject, T> value) {
         return send(call, timeout, value);
     }
 
-    /** With a timeout of its own, for what takes long. */
+    /** @param within the timeout of this call */
     <T> Answer<T> send(HttpCall call, Duration within, Function<JsonObject, T> value) {
         HttpAnswer answer = success(call, within);
-        try {
+        return read(answer, ignored -> {
+            JsonObject body = JsonObject.read(answer.body());
             return new Answer<>(
                     url(),
                     answer.header("Likewise-Region").orElse(""),
                     answer.header("Likewise-Node").orElse(""),
                     answer.header("Likewise-Session"),
-                    value.apply(JsonReader.object(answer.body())));
-        } catch (JsonException e) {
-            throw Unreachable.notLikewise(url(), option, e);
-        }
+                    body,
+                    value.apply(body));
+        });
     }
 
     /**
      * Sends a call whose answer is not one JSON object.
      *
-     * @param reading throws {@link JsonException} if no node answers like this
+     * @param value throws {@link JsonException} if a node never answers like this
      */
-    <T> T sendForLines(HttpCall call, Function<HttpAnswer, T> reading) {
-        HttpAnswer answer = success(call, timeout);
+    <T> T sendForText(HttpCall call, Function<HttpAnswer, T> value) {
+        return read(success(call, timeout), value);
+    }
+
+    private <T> T read(HttpAnswer answer, Function<HttpAnswer, T> value) {
         try {
-            return reading.apply(answer);
+            return value.apply(answer);
         } catch (JsonException e) {
             throw Unreachable.notLikewise(url(), option, e);
         }
@@ -95,12 +100,11 @@ final class Caller implements AutoCloseable {
             return answer;
         } catch (ProtocolException e) {
             throw Unreachable.notLikewise(url(), option, e);
-        } catch (SSLHandshakeException e) {
-            trace.accept(call + " at " + url() + ": " + e.getMessage());
-            throw Unreachable.untrusted(url(), option, e);
         } catch (IOException e) {
             trace.accept(call + " at " + url() + ": " + e.getMessage());
-            throw Unreachable.of(url(), option, assumed, e);
+            throw e instanceof SSLHandshakeException
+                    ? Unreachable.untrusted(url(), option, e)
+                    : Unreachable.of(url(), option, assumed, e);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.http.HttpAnswer;
-import dev.likewise.cli.json.JsonException;
+import dev.likewise.node.json.JsonException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node's metrics, as Prometheus reads them. See <a
- * href="https://prometheus.io/docs/instrumenting/exposition_formats/">exposition formats</a>; of a sample only its name, the
- * text of its labels and its value matter here.
+ * A node's metrics in the text format of Prometheus, see <a
+ * href="https://prometheus.io/docs/instrumenting/exposition_formats/">exposition formats</a>. Labels are ignored.
  */
 public final class Metrics {
     private static final Pattern SAMPLE =
@@ -30,7 +29,7 @@ public final class Metrics {
         return of(new String(answer.body(), StandardCharsets.UTF_8));
     }
 
-    /** @throws JsonException if this is no such text */
+    /** @throws JsonException if the text has another format */
     static Metrics of(String text) {
         List<Sample> samples = new ArrayList<>();
         for (String line : text.lines().toList()) {
@@ -65,7 +64,7 @@ public final class Metrics {
         }
     }
 
-    /** The sum over all labels; empty if there is no such metric. */
+    /** The sum over all labels; empty if the metric does not exist. */
     public OptionalDouble sum(String name) {
         List<Sample> all =
                 samples.stream().filter(sample -> sample.name().equals(name)).toList();

@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
-/**
- * Several nodes as one: the nearest that answers is asked, and where it cannot be reached, or refuses for the moment, the
- * next one.
- */
+/** Several nodes as one. Calls go to the nearest node that answers, and to the next one if that node is away or overloaded. */
 public final class Nearest implements AutoCloseable {
     private final List<NodeClient> nodes;
     private List<NodeClient> byDistance;
@@ -19,10 +16,10 @@ public final class Nearest implements AutoCloseable {
     }
 
     /**
-     * Makes a call to the first node that takes it.
+     * Calls the nodes in turn until one accepts.
      *
-     * @throws Unreachable if none could be reached
-     * @throws Refused if one was reached but none took it
+     * @throws Unreachable if no node was reached
+     * @throws Refused if a node was reached, but none accepted
      */
     public <T> T call(Function<NodeClient, T> call) {
         Refused refused = null;
@@ -45,7 +42,7 @@ public final class Nearest implements AutoCloseable {
         throw Unreachable.all(unreachable);
     }
 
-    /** Those that answer a ping, the quickest first, then the others in the order given. */
+    /** Nodes that answer a ping, the fastest first; then the others in the given order. */
     private List<NodeClient> byDistance() {
         if (byDistance == null) {
             byDistance = nodes.size() == 1 ? nodes : race();
@@ -66,7 +63,7 @@ public final class Nearest implements AutoCloseable {
                     }
                     first.countDown();
                 } catch (Unreachable | Refused e) {
-                    // goes to the end of the order
+                    // This node goes to the end of the order.
                 } finally {
                     all.countDown();
                     if (all.getCount() == 0) {

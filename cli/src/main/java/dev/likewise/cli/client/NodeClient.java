@@ -1,9 +1,14 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.client.Counts.Counted;
+import dev.likewise.cli.http.HttpAnswer;
 import dev.likewise.cli.http.HttpCall;
 import dev.likewise.cli.http.Trust;
-import dev.likewise.cli.json.JsonText;
+import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.json.JsonText;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,15 +17,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The public port of one node. Safe for all threads; every call blocks.
- *
- * <p>All calls throw {@link Unreachable} or {@link Refused}, and all may be repeated without harm.
+ * The public port of one node. Safe for all threads. Every call blocks, throws {@link Unreachable} or {@link Refused}, and can be
+ * repeated without harm.
  */
 public final class NodeClient implements AutoCloseable {
-    /** The most events that one call gives. */
+    /** The largest limit of {@link #events}. */
     public static final int EVENTS_MAX = 1_000;
 
-    /** The most posts a lookup may name. */
+    /** The most posts of one lookup. */
     private static final int LOOKUP_POSTS_MAX = 200;
 
     private final Caller caller;
@@ -29,7 +33,7 @@ public final class NodeClient implements AutoCloseable {
         this(url, false, Trust.USUAL, timeout, trace);
     }
 
-    /** @param assumed whether nobody said that a node is there; then errors say how to start one */
+    /** @param assumed whether the URL is the default; errors then say how to start a node */
     public NodeClient(URI url, boolean assumed, Trust trust, Duration timeout, Consumer<String> trace) {
         this.caller = new Caller(url, "--url", assumed, trust, timeout, trace);
     }
@@ -38,39 +42,37 @@ public final class NodeClient implements AutoCloseable {
         return caller.url();
     }
 
-    /** Comes back if the node answers at all. */
+    /** Returns if the node answers. */
     public void ping() {
-        caller.send(Who.NOBODY.call("GET", Target.of("v1", "ping")));
+        caller.send(Who.NOBODY.call("GET", "v1", "ping"));
     }
 
     /**
      * A like or an unlike.
      *
-     * @param strict whether an unlike of what is not liked is to be refused with 409
+     * @param strict whether the node refuses, with 409, to unlike a post that is not liked
      */
     public Answer<TapAnswer> tap(Who who, String post, boolean like, boolean strict) {
-        HttpCall call = who.call(like ? "POST" : "DELETE", Target.of("v1", "posts", post, "likes"));
+        HttpCall call = who.call(like ? "POST" : "DELETE", "v1", "posts", post, "likes");
         if (strict) {
             call.withHeader("Prefer", "handling=strict");
         }
         return caller.send(call, TapAnswer::of);
     }
 
-    /** Counts of posts in their order, in as many calls as it takes; {@code liked} where the user is known. */
+    /** Counts of posts in the given order, with {@code liked} if the user is known. Sends as many calls as necessary. */
     public Answer<Map<String, Counted>> counts(Who who, List<String> posts) {
         return freshCounts(who, posts).map(Counts::posts);
     }
 
-    /**
-     * As {@link #counts}, with how fresh the last of them are. Posts go into the body: in a query an id could not have a comma.
-     */
+    /** The same with the age of the last counts. Posts are in the body, because an id in a query cannot have a comma. */
     public Answer<Counts> freshCounts(Who who, List<String> posts) {
         Map<String, Counted> all = new LinkedHashMap<>();
         Answer<Counts> last = null;
         for (int start = 0; start < posts.size(); start += LOOKUP_POSTS_MAX) {
             List<String> some = posts.subList(start, Math.min(posts.size(), start + LOOKUP_POSTS_MAX));
-            HttpCall call = who.call("POST", Target.of("v1", "likes:lookup"));
-            last = caller.send(call.withJson(JsonText.of(Map.of("posts", some))), Counts::of);
+            last = caller.send(
+                    who.call("POST", "v1", "likes:lookup").withJson(JsonText.of(Map.of("posts", some))), Counts::of);
             all.putAll(last.value().posts());
         }
         if (last == null) {
@@ -79,7 +81,7 @@ public final class NodeClient implements AutoCloseable {
         return last.map(counts -> new Counts(all, counts.asOf(), counts.behind()));
     }
 
-    /** Which of the posts a known user likes. */
+    /** Which posts a known user likes. */
     public Answer<Map<String, Boolean>> liked(Who who, List<String> posts) {
         return counts(who, posts).map(counts -> {
             Map<String, Boolean> liked = new LinkedHashMap<>();
@@ -88,58 +90,98 @@ public final class NodeClient implements AutoCloseable {
         });
     }
 
-    /** Who likes a post, by user id. */
-    public Answer<Page> likers(Who who, String post, Optional<String> cursor, int limit) {
-        return page(who, Target.of("v1", "posts", post, "likers"), cursor, limit, "likers", "user");
+    /** The users who like a post, by id. */
+    public Page likers(Who who, String post, Optional<String> cursor, int limit) {
+        return page(who.call("GET", "v1", "posts", post, "likers"), cursor, limit, "likers", "user");
     }
 
-    /** What the user likes, newest first. */
-    public Answer<Page> likes(Who who, Optional<String> cursor, int limit) {
-        return page(who, Target.of("v1", "me", "likes"), cursor, limit, "likes", "post");
+    /** The posts that the user likes, newest first. */
+    public Page likes(Who who, Optional<String> cursor, int limit) {
+        return page(who.call("GET", "v1", "me", "likes"), cursor, limit, "likes", "post");
     }
 
-    private Answer<Page> page(Who who, Target target, Optional<String> cursor, int limit, String list, String name) {
-        Target limited = target.with("limit", Integer.toString(limit));
-        Target from = cursor.map(at -> limited.with("cursor", at)).orElse(limited);
-        return caller.send(who.call("GET", from), json -> Page.of(json, list, name));
+    private Page page(HttpCall call, Optional<String> cursor, int limit, String list, String name) {
+        call.withQuery("limit", Integer.toString(limit));
+        cursor.ifPresent(at -> call.withQuery("cursor", at));
+        return caller.send(call, json -> Page.of(json, list, name)).value();
+    }
+
+    /**
+     * One page of a list.
+     *
+     * @param next cursor of the next page; empty on the last page
+     */
+    public record Page(List<Entry> entries, Optional<String> next) {
+        /**
+         * One like in a list.
+         *
+         * @param name the id of the user or the post
+         * @param at when it was liked, in RFC 3339
+         */
+        public record Entry(String name, String at) {}
+
+        private static Page of(JsonObject json, String list, String name) {
+            return new Page(
+                    json.list(list).stream()
+                            .map(entry -> new Entry(entry.text(name), entry.text("at")))
+                            .toList(),
+                    json.optionalText("next_cursor"));
+        }
     }
 
     public Answer<PostVector> vector(Who who, String post) {
-        return caller.send(who.call("GET", Target.of("v1", "posts", post, "vector")), PostVector::of);
+        return caller.send(who.call("GET", "v1", "posts", post, "vector"), PostVector::of);
     }
 
-    /** The register of a user's like of a post. */
-    public Answer<EdgeAnswer> edge(Who who, String post, String user) {
-        return caller.send(who.call("GET", Target.of("v1", "posts", post, "edges", user)), EdgeAnswer::of);
+    /** The register of a user's like. */
+    public Answer<Edge> edge(Who who, String post, String user) {
+        return caller.send(who.call("GET", "v1", "posts", post, "edges", user), Edge::of);
     }
 
     /**
      * What the node has counted, as events.
      *
-     * @param after where to begin, as the API has it; empty for the oldest that is kept
+     * @param after the cursor of the event before the first one; empty for the oldest event that is kept
      * @param limit how many at most, from 1 to {@link #EVENTS_MAX}
      */
     public EventsPage events(Who who, Optional<String> after, int limit) {
-        Target limited = Target.of("v1", "events").with("limit", Integer.toString(limit));
-        Target from = after.map(at -> limited.with("after", at)).orElse(limited);
-        return caller.sendForLines(who.call("GET", from), EventsPage::of);
+        HttpCall call = who.call("GET", "v1", "events").withQuery("limit", Integer.toString(limit));
+        after.ifPresent(at -> call.withQuery("after", at));
+        return caller.sendForText(call, EventsPage::of);
     }
 
-    /** The regions that the node knows, its own among them, each with the URLs of its nodes. */
+    /**
+     * Consecutive events of one node.
+     *
+     * @param lines one JSON object each, as the node wrote it
+     * @param next the cursor for the next page
+     * @param more whether the next page has events now
+     */
+    public record EventsPage(List<String> lines, String next, boolean more) {
+        private static EventsPage of(HttpAnswer answer) {
+            String next = answer.header("Likewise-Cursor")
+                    .orElseThrow(() -> new JsonException("no Likewise-Cursor in an answer with events"));
+            return new EventsPage(
+                    new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
+                    next,
+                    answer.header("Likewise-More").orElse("").equals("true"));
+        }
+    }
+
+    /** The regions that the node knows, with the URLs of their nodes. */
     public Answer<Map<String, List<String>>> regions() {
-        return caller.send(Who.NOBODY.call("GET", Target.of("v1", "regions")), json -> {
+        return caller.send(Who.NOBODY.call("GET", "v1", "regions"), json -> {
             Map<String, List<String>> regions = new LinkedHashMap<>();
             json.list("regions").forEach(region -> regions.put(region.text("region"), region.texts("http")));
             return regions;
         });
     }
 
-    /** The members that the node waits for and has never heard of. */
+    /** The members that the node waits for and has never heard from. */
     public List<String> unheard() {
         return caller.send(
-                        Who.NOBODY.call("GET", Target.of("v1", "regions")),
+                        Who.NOBODY.call("GET", "v1", "regions"),
                         json -> json.list("regions").stream()
-                                .filter(region -> region.has("unheard"))
                                 .flatMap(region -> region.texts("unheard").stream())
                                 .toList())
                 .value();

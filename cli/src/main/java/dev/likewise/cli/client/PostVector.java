@@ -1,33 +1,94 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.json.JsonObject;
-import java.util.Map;
+import dev.likewise.node.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * The PN vector of a post, as one node holds it.
+ * The PN vector of a post on one node.
  *
- * @param hidden whether its counts are hidden from who asks; then all else is empty
- * @param count what is served
- * @param raw the sum, which can be below zero for a moment
+ * @param hidden whether the caller may not see the count; then everything else is empty
+ * @param count the count that the node serves
+ * @param raw the sum of the columns, which can be negative for a moment
  * @param columns by replica
- * @param body the answer as it was sent
  */
-public record PostVector(boolean hidden, long count, long raw, SortedMap<String, Column> columns, JsonObject body) {
+public record PostVector(boolean hidden, long count, long raw, SortedMap<String, Column> columns) {
     static PostVector of(JsonObject json) {
         if (json.optionalFlag("hidden")) {
-            return new PostVector(true, 0, 0, new TreeMap<>(), json);
+            return new PostVector(true, 0, 0, new TreeMap<>());
         }
         SortedMap<String, Column> columns = new TreeMap<>();
-        json.objects("regions", region -> region.objects("replicas", Column::of)).values().stream()
-                .map(Map::entrySet)
-                .forEach(entries -> entries.forEach(entry -> columns.put(entry.getKey(), entry.getValue())));
-        return new PostVector(false, json.number("count"), json.number("raw"), columns, json);
+        json.objects("regions", region -> region.objects("replicas", Column::of))
+                .values()
+                .forEach(columns::putAll);
+        return new PostVector(false, json.number("count"), json.number("raw"), columns);
     }
 
-    /** A replica that has counted nothing has a column of zeros, whether or not it was sent. */
-    public Column column(String replica) {
-        return columns.getOrDefault(replica, Column.NOTHING);
+    /** What one replica has counted for a post. */
+    public record Column(long likes, long unlikes, boolean retired) {
+        private static final Column NOTHING = new Column(0, 0, false);
+
+        static Column of(JsonObject json) {
+            return new Column(json.number("likes"), json.number("unlikes"), json.optionalFlag("retired"));
+        }
+
+        public long net() {
+            return likes - unlikes;
+        }
+
+        /** {@code +3 −1}. */
+        @Override
+        public String toString() {
+            return "+" + likes + " \u2212" + unlikes;
+        }
+    }
+
+    /**
+     * Compares the vectors of one post on several nodes.
+     *
+     * @param counts the count that each node serves
+     * @param differing the columns that are not the same on all nodes
+     */
+    public record Agreement(List<Long> counts, List<Difference> differing) {
+        /**
+         * One column that is not the same on all nodes.
+         *
+         * @param columns one for each node, in the order of the nodes
+         */
+        public record Difference(String replica, List<Column> columns) {
+            /** Ignores {@code retired}: a node may not know yet that a replica is retired. */
+            private boolean isNone() {
+                Column first = columns.get(0);
+                return columns.stream().allMatch(c -> c.likes() == first.likes() && c.unlikes() == first.unlikes());
+            }
+        }
+
+        /** @param vectors one for each node */
+        public static Agreement of(List<PostVector> vectors) {
+            Set<String> replicas = new TreeSet<>();
+            vectors.forEach(vector -> replicas.addAll(vector.columns().keySet()));
+            List<Difference> differing = new ArrayList<>();
+            for (String replica : replicas) {
+                // A node may leave out the column of a replica that has counted nothing.
+                Difference difference = new Difference(
+                        replica,
+                        vectors.stream()
+                                .map(vector -> vector.columns().getOrDefault(replica, Column.NOTHING))
+                                .toList());
+                if (!difference.isNone()) {
+                    differing.add(difference);
+                }
+            }
+            return new Agreement(vectors.stream().map(PostVector::count).toList(), differing);
+        }
+
+        public boolean holds() {
+            return differing.isEmpty() && new HashSet<>(counts).size() <= 1;
+        }
     }
 }

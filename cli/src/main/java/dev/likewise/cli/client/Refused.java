@@ -1,9 +1,8 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.http.HttpAnswer;
-import dev.likewise.cli.json.JsonException;
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -13,13 +12,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** A node answered with an error. */
+/** A node was reached and answered with an error. */
 public final class Refused extends Failure {
     private static final long serialVersionUID = 1L;
     private static final int RETRY_SECONDS_MAX = 3600;
     private static final int TEXT_BYTES_MAX = 500;
     private static final String NO_REASON = "no reason given";
-    /** What is said of a path that nobody serves: most likely the port is not the one that was meant. */
+    /** The problem of an unknown path. Most likely the port is the wrong one. */
     private static final Set<String> NO_ROUTE = Set.of("no such path", NO_REASON);
 
     private final int status;
@@ -31,7 +30,7 @@ public final class Refused extends Failure {
         this.retryAfterSeconds = retryAfterSeconds;
     }
 
-    /** @param option what names the URL on the command line */
+    /** @param option the command line option for the URL */
     static Refused of(URI url, String option, HttpAnswer answer) {
         int status = answer.status();
         String problem = problem(answer);
@@ -45,12 +44,17 @@ public final class Refused extends Failure {
         return status;
     }
 
-    /** Whether the same call may well succeed a little later, or elsewhere. */
+    /** Whether the same call may succeed a little later, as while a node restarts. */
+    public static boolean mayPass(Failure failure) {
+        return failure instanceof Refused refused ? refused.isTemporary() : failure instanceof Unreachable;
+    }
+
+    /** Whether the same call may succeed later, or at another node. */
     public boolean isTemporary() {
         return status >= 500 || status == 429 || status == 408;
     }
 
-    /** How long the node asks to wait. */
+    /** How long the node asks the client to wait. */
     public Optional<Duration> retryAfter() {
         return retryAfterSeconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(retryAfterSeconds));
     }
@@ -89,7 +93,7 @@ public final class Refused extends Failure {
         };
     }
 
-    /** Whatever is no node's public or admin port says so in plain text, if at all: a gossip port does. */
+    /** A gossip port, and most other servers, answer in plain text. */
     private static boolean isText(HttpAnswer answer) {
         return answer.header("Content-Type").orElse("").startsWith("text/plain");
     }
@@ -104,7 +108,7 @@ public final class Refused extends Failure {
                             .replaceFirst("\\.$", ""));
         }
         try {
-            JsonObject problem = JsonReader.object(answer.body());
+            JsonObject problem = JsonObject.read(answer.body());
             return Text.printable(problem.optionalText("detail")
                     .or(() -> problem.optionalText("title"))
                     .orElse(NO_REASON));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** No node answered at a URL. */
+/** No Likewise node answered at a URL. */
 public final class Unreachable extends Failure {
     private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,7 @@ public final class Unreachable extends Failure {
         this.remedy = remedy;
     }
 
-    /** @param assumed whether nobody said that a node is there */
+    /** @param assumed whether the URL is the default, not given by the user */
     static Unreachable of(URI url, String option, boolean assumed, IOException cause) {
         String reason = reason(cause);
         return new Unreachable(
@@ -42,7 +42,7 @@ public final class Unreachable extends Failure {
                 cause);
     }
 
-    /** What Java found; those around it say only which part of it did. */
+    /** The innermost cause says what is wrong; the others only say which part of Java noticed it. */
     private static String innermost(Throwable cause) {
         Throwable at = cause;
         while (at.getCause() != null) {
@@ -59,7 +59,7 @@ public final class Unreachable extends Failure {
                 cause);
     }
 
-    /** Several at once; the only one itself where there are no others. */
+    /** One failure for several nodes. */
     public static Unreachable all(List<Unreachable> each) {
         Unreachable first = each.get(0);
         if (each.size() == 1) {

@@ -4,9 +4,9 @@ import dev.likewise.cli.http.HttpCall;
 import java.util.Optional;
 
 /**
- * On whose behalf a call is made.
+ * The user of a call.
  *
- * @param user under {@code auth none}; ignored where there is a token
+ * @param user for nodes with {@code auth none}; ignored if there is a token
  * @param token a bearer token
  * @param session the {@code Likewise-Session} of the user's last answer
  */
@@ -21,25 +21,30 @@ public record Who(Optional<String> user, Optional<String> token, Optional<String
         return user.isPresent() || token.isPresent();
     }
 
-    /** The same with the session of a later answer, if it has one. */
+    /** The same user with the session of a later answer, if it has one. */
     public Who withSession(Optional<String> later) {
         return later.isPresent() ? new Who(user, token, later) : this;
     }
 
-    /** A call to a target on this behalf. A user id that no header can carry goes into the query. */
-    HttpCall call(String method, Target target) {
-        boolean asQuery = token.isEmpty() && user.isPresent() && !fitsHeader(user.get());
-        HttpCall call = new HttpCall(method, (asQuery ? target.with("user", user.get()) : target).toString());
+    /**
+     * A call of this user. A user id that does not fit into a header goes into the query.
+     *
+     * @param path its segments; each may have any character
+     */
+    HttpCall call(String method, String... path) {
+        HttpCall call = HttpCall.of(method, path);
         if (token.isPresent()) {
             call.withHeader("Authorization", "Bearer " + token.get());
-        } else if (user.isPresent() && !asQuery) {
+        } else if (user.isPresent() && fitsHeader(user.get())) {
             call.withHeader("X-User-Id", user.get());
+        } else if (user.isPresent()) {
+            call.withQuery("user", user.get());
         }
         session.ifPresent(value -> call.withHeader("Likewise-Session", value));
         return call;
     }
 
-    /** A node refuses a question mark there, as many clients send one for a character that is not ASCII. */
+    /** Nodes refuse a question mark in the header, because many clients send one in place of a character that is not ASCII. */
     private static boolean fitsHeader(String user) {
         return HttpCall.isPrintableAscii(user) && user.equals(user.trim()) && user.indexOf('?') < 0;
     }

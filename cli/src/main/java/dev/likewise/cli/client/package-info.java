@@ -1,2 +1,2 @@
-/** Calls to nodes: one method a call, values as answers. The only package that knows paths, headers and field names. */
+/** Calls to nodes: one method for each call, records as answers. Only this package knows paths and headers. */
 package dev.likewise.cli.client;

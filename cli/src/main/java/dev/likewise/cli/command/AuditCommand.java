@@ -2,16 +2,27 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.AuditAnswer;
 import dev.likewise.cli.output.Output;
+import dev.likewise.cli.output.Table;
 import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditedShard;
+import dev.likewise.node.api.AuditReport.State;
+import dev.likewise.node.api.Audits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,7 +46,6 @@ import picocli.CommandLine.Parameters;
 public final class AuditCommand extends ClientCommand {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final int POSTS_MAX = 1_000;
 
     @Parameters(paramLabel = "POST", arity = "0..*", description = "Only these posts; else everything.")
     List<String> posts = new ArrayList<>();
@@ -52,12 +62,12 @@ public final class AuditCommand extends ClientCommand {
     @Override
     int run(Output output) {
         List<String> names = Names.posts(posts);
-        if (names.size() > POSTS_MAX) {
-            throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + POSTS_MAX
+        if (names.size() > Audits.POSTS_MAX) {
+            throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + Audits.POSTS_MAX
                     + "): name fewer, or none for everything");
         }
         List<AdminClient> nodes = client.adminClients(shell, output::detail);
-        List<Answer<AuditAnswer>> audits = new ArrayList<>();
+        List<Answer<AuditReport>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, repair)));
         try {
             await(nodes, audits, output);
@@ -70,11 +80,11 @@ public final class AuditCommand extends ClientCommand {
         return report(audits, output);
     }
 
-    /** Looks at each audit until all are over. */
-    private void await(List<AdminClient> nodes, List<Answer<AuditAnswer>> audits, Output output) {
+    /** Asks for the reports until no audit runs. */
+    private void await(List<AdminClient> nodes, List<Answer<AuditReport>> audits, Output output) {
         long start = shell.time().nanos();
         Duration pause = FIRST_PAUSE;
-        while (audits.stream().anyMatch(audit -> audit.value().isRunning())) {
+        while (audits.stream().anyMatch(AuditCommand::isRunning)) {
             giveUpIfTooLate(audits, start);
             if (output.progressWanted()) {
                 output.progress(progress(audits));
@@ -82,51 +92,148 @@ public final class AuditCommand extends ClientCommand {
             shell.time().pause(pause);
             pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : LONGEST_PAUSE;
             for (int i = 0; i < nodes.size(); i++) {
-                if (audits.get(i).value().isRunning()) {
+                if (isRunning(audits.get(i))) {
                     audits.set(i, nodes.get(i).audit(audits.get(i).value().id()));
                 }
             }
         }
     }
 
-    private void giveUpIfTooLate(List<Answer<AuditAnswer>> audits, long start) {
-        Optional<Duration> atMost = Optional.ofNullable(client.timeout);
-        Duration waited = Duration.ofNanos(shell.time().nanos() - start);
+    private static boolean isRunning(Answer<AuditReport> audit) {
+        return audit.value().state() == State.RUNNING;
+    }
+
+    private void giveUpIfTooLate(List<Answer<AuditReport>> audits, long start) {
+        long waitedNanos = shell.time().nanos() - start;
         if (Thread.currentThread().isInterrupted()
-                || atMost.map(limit -> waited.compareTo(limit) >= 0).orElse(false)) {
-            Answer<AuditAnswer> slow = audits.stream()
-                    .filter(audit -> audit.value().isRunning())
-                    .findFirst()
-                    .orElseThrow();
+                || (client.timeout != null && waitedNanos >= client.timeout.toNanos())) {
+            Answer<AuditReport> slow =
+                    audits.stream().filter(AuditCommand::isRunning).findFirst().orElseThrow();
             throw Failure.refused("the audit goes on: look at " + slow.url() + "/v1/admin/audits/"
                     + slow.value().id() + ", or give a longer --timeout");
         }
     }
 
-    private static String progress(List<Answer<AuditAnswer>> audits) {
+    private static String progress(List<Answer<AuditReport>> audits) {
         List<String> parts = new ArrayList<>();
-        for (Answer<AuditAnswer> audit : audits) {
-            AuditAnswer value = audit.value();
-            parts.add(AuditPrint.node(audit) + ": " + value.phase() + ", " + value.progress("shards_done") + " of "
-                    + Text.count(value.progress("shards"), "shard") + ", " + Text.count(value.progress("rows"), "row"));
+        for (Answer<AuditReport> audit : audits) {
+            AuditReport.Progress progress = audit.value().progress();
+            parts.add(Labels.of(audit) + ": " + progress.phase() + ", " + progress.shardsDone() + " of "
+                    + Text.count(progress.shards(), "shard") + ", " + Text.count(progress.rows(), "row"));
         }
         return String.join("   ", parts);
     }
 
-    private static int report(List<Answer<AuditAnswer>> audits, Output output) {
+    private static int report(List<Answer<AuditReport>> audits, Output output) {
+        boolean clean = audits.stream().allMatch(audit -> audit.value().isClean());
         if (output.isJson()) {
-            output.json(AuditPrint.json(audits));
+            output.json(json(audits, clean));
         } else {
-            new AuditPrint(audits).to(output);
+            print(audits, output);
         }
-        for (Answer<AuditAnswer> audit : audits) {
-            if (!audit.value().isDone()) {
-                throw Failure.refused("the audit at " + AuditPrint.node(audit) + " "
-                        + audit.value().state() + " ("
-                        + audit.value().detail() + "): look into the log of "
-                        + audit.url().getAuthority() + " and audit again");
+        for (Answer<AuditReport> audit : audits) {
+            AuditReport report = audit.value();
+            if (report.state() != State.DONE) {
+                throw Failure.refused("the audit at " + Labels.of(audit) + " "
+                        + report.state().name().toLowerCase(Locale.ROOT) + " (" + report.detail()
+                        + "): look into the log of " + audit.url().getAuthority() + " and audit again");
             }
         }
-        return audits.stream().allMatch(audit -> audit.value().isClean()) ? ExitCode.OK : ExitCode.NO;
+        return clean ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private static Map<String, Object> json(List<Answer<AuditReport>> audits, boolean clean) {
+        List<Map<String, Object>> all = new ArrayList<>();
+        for (Answer<AuditReport> audit : audits) {
+            Map<String, Object> one = new LinkedHashMap<>();
+            one.put("region", audit.region());
+            one.put("node", audit.node());
+            one.putAll(audit.body().members());
+            all.add(one);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("clean", clean);
+        json.put("audits", all);
+        return json;
+    }
+
+    /** A row for each finding, then the reasons why errors were not repaired, then a verdict for each node. */
+    private static void print(List<Answer<AuditReport>> audits, Output output) {
+        boolean several = audits.size() > 1;
+        Table table = several
+                ? new Table("NODE", "POST", "WHAT", "EXPECTED", "FOUND", "REPAIRED")
+                : new Table("POST", "WHAT", "EXPECTED", "FOUND", "REPAIRED");
+        Set<String> reasons = new LinkedHashSet<>();
+        for (Answer<AuditReport> audit : audits) {
+            String node = several ? Labels.of(audit) : "";
+            for (AuditFinding finding : audit.value().drift()) {
+                addRow(table, node, finding, finding.repaired() ? "yes" : "no", reasons);
+            }
+            for (AuditFinding finding : audit.value().inFlight()) {
+                addRow(table, node, finding, "in flight", reasons);
+            }
+        }
+        if (!table.isEmpty() && !output.isQuiet()) {
+            output.table(table);
+            reasons.forEach(output::line);
+        }
+        audits.stream()
+                .filter(audit -> audit.value().state() == State.DONE)
+                .forEach(audit -> output.verdict(audit.value().isClean(), verdict(audit)));
+    }
+
+    /** @param node empty in a table without a column for it */
+    private static void addRow(Table table, String node, AuditFinding finding, String repaired, Set<String> reasons) {
+        List<Object> cells = new ArrayList<>();
+        if (!node.isEmpty()) {
+            cells.add(node);
+        }
+        cells.add(finding.post().map(Subject::id).orElse("-"));
+        cells.add(what(finding));
+        cells.add(finding.expected());
+        cells.add(finding.found());
+        cells.add(repaired);
+        table.row(cells);
+        if (!finding.detail().isEmpty()) {
+            reasons.add("  " + Text.printable(kind(finding) + ": " + finding.detail()));
+        }
+    }
+
+    private static String what(AuditFinding finding) {
+        return switch (finding.kind()) {
+            case OWN_COLUMN, FOREIGN_COLUMN, DERIVED_COLUMN -> column(finding);
+            case MEMBER_ROW_MISSING -> "missing in the list of " + finding.user();
+            case MEMBER_ROW_STRAY -> "left over in the list of " + finding.user();
+            case COUNT, UNREADABLE -> finding.kind().name().toLowerCase(Locale.ROOT);
+        };
+    }
+
+    private static String kind(AuditFinding finding) {
+        return switch (finding.kind()) {
+            case OWN_COLUMN -> "own column";
+            case MEMBER_ROW_MISSING, MEMBER_ROW_STRAY -> "list";
+            default -> what(finding);
+        };
+    }
+
+    private static String column(AuditFinding finding) {
+        return "column of " + finding.replica().map(ReplicaId::toString).orElse("?");
+    }
+
+    private static String verdict(Answer<AuditReport> audit) {
+        AuditReport report = audit.value();
+        AuditReport.Totals totals = report.totals();
+        long registers = report.shards().stream().mapToLong(AuditedShard::registers).sum();
+        String read = Text.count(registers, "register") + " in "
+                + Text.count(report.shards().size(), "shard")
+                + (totals.inFlight() == 0 ? "" : ", " + totals.inFlight() + " in flight");
+        if (report.isClean()) {
+            return Labels.of(audit) + " is clean: " + read;
+        }
+        String repaired = totals.repaired() == totals.drift()
+                ? "all"
+                : totals.repaired() == 0 ? "none" : Text.grouped(totals.repaired());
+        return Labels.of(audit) + " has drift: " + Text.count(totals.drift(), "finding") + " in "
+                + Text.count(totals.driftPosts(), "post") + ", " + repaired + " repaired (" + read + ")";
     }
 }

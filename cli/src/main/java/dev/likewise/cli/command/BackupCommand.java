@@ -1,7 +1,9 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.BackupAnswer;
+import dev.likewise.cli.client.Answer;
+import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Text;
@@ -32,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "  likewise backup eu-2026-11-29 --yes --json --admin http://127.0.0.1:7081"
         })
 public final class BackupCommand extends ClientCommand {
-    private static final Duration AS_LONG_AS_IT_TAKES = Duration.ofDays(20);
+    private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
     @Parameters(
             paramLabel = "NAME",
@@ -54,7 +56,7 @@ public final class BackupCommand extends ClientCommand {
                     + "' (expected: a name without a path; backups are made in the node's own backup-dir)");
         }
         try (AdminClient node = client.adminClient(shell, output::detail, "backup asks one node")) {
-            // Whether the node answers at all is known soon; what follows may take as long as it likes.
+            // This first call has a short timeout, so a node that is away is noticed soon. The backup itself has none.
             String replica = node.self();
             String below = backupDir(node);
             String words = "would have " + replica + " copy its store into " + Text.printable(name) + ", in "
@@ -88,9 +90,9 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private BackupAnswer backUp(AdminClient node) {
+    private Answer<Backup> backUp(AdminClient node) {
         try {
-            return node.backUp(name, client.timeoutOr(AS_LONG_AS_IT_TAKES)).value();
+            return node.backUp(name, client.timeoutOr(NO_TIMEOUT));
         } catch (Unreachable e) {
             if (e.getCause() instanceof SocketTimeoutException) {
                 throw Failure.refused("the backup goes on in the node: it is made when its directory '"
@@ -100,18 +102,13 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private static void report(Output output, BackupAnswer made) {
+    private static void report(Output output, Answer<Backup> made) {
         if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("replica", made.replica());
-            json.put("at", made.at());
-            json.put("bytes", made.bytes());
-            json.put("name", made.name());
-            json.put("path", made.path());
-            output.json(json);
+            output.json(made.body().members());
         } else {
-            output.line("backup of " + Text.printable(made.replica()) + " as of " + Text.printable(made.at()) + " in "
-                    + Text.printable(made.path()) + ": " + Text.bytes(made.bytes()));
+            Backup backup = made.value();
+            output.line("backup of " + backup.replica() + " as of " + JsonText.time(backup.at()) + " in "
+                    + Text.printable(backup.path().toString()) + ": " + Text.bytes(backup.bytes()));
         }
     }
 }

@@ -7,7 +7,6 @@ import dev.likewise.cli.client.Who;
 import dev.likewise.cli.http.Trust;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.FileTrouble;
 import dev.likewise.cli.shell.Shell;
 import java.io.IOException;
 import java.net.URI;
@@ -243,7 +242,7 @@ public final class ClientOptions {
     private static Failure unreadable(String option, Path file, IOException e) {
         return new Failure(
                 ExitCode.USAGE,
-                option + ": cannot read " + file + " (" + FileTrouble.reason(e) + "): check its name",
+                option + ": cannot read " + file + " (" + Failure.fileReason(e) + "): check its name",
                 e);
     }
 

@@ -1,8 +1,8 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.Agreement;
+import dev.likewise.cli.client.PostVector.Agreement;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Column;
+import dev.likewise.cli.client.PostVector.Column;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.PostVector;
 import dev.likewise.cli.client.Who;
@@ -60,7 +60,7 @@ public final class CompareCommand extends ClientCommand {
         Who who = client.who(shell);
         Polling polling = new Polling(shell.time(), atMost);
         Set<URI> seen = new HashSet<>();
-        // Whoever was never there is a mistake and is not waited for; whoever was, may come back.
+        // A node that answered once may come back. A node that never answered is probably a wrong URL.
         Compared compared =
                 polling.until(one -> one.agree() || !one.missesOnly(seen), () -> ask(nodes, who, names, seen));
         nodes.forEach(NodeClient::close);
@@ -102,7 +102,7 @@ public final class CompareCommand extends ClientCommand {
         return last.map(vector -> vectors);
     }
 
-    /** What was found: names of the nodes that answered, and for each post whether those agree. */
+    /** The names of the nodes that answered, and whether they agree on each post. */
     private record Compared(Survey<List<PostVector>> survey, List<String> nodes, Map<String, Agreement> posts) {
         boolean agree() {
             return survey.isComplete() && differing() == 0;
@@ -136,7 +136,7 @@ public final class CompareCommand extends ClientCommand {
                     .forEach(difference -> columns.put(
                             difference.replica(),
                             byNode(difference.columns().stream()
-                                    .map(CompareCommand::json)
+                                    .map(Compared::json)
                                     .toList())));
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("agree", agreement.holds());
@@ -189,12 +189,12 @@ public final class CompareCommand extends ClientCommand {
                 table.row(cells);
             }
         }
-    }
 
-    private static Map<String, Object> json(Column column) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("likes", column.likes());
-        json.put("unlikes", column.unlikes());
-        return json;
+        private static Map<String, Object> json(Column column) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("likes", column.likes());
+            json.put("unlikes", column.unlikes());
+            return json;
+        }
     }
 }

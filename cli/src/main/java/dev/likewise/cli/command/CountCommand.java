@@ -1,7 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Counted;
+import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.Counts;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;

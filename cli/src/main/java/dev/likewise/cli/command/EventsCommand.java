@@ -1,8 +1,8 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.EventsPage;
+import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Outage;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.ExitCode;
@@ -98,7 +98,7 @@ public final class EventsCommand extends ClientCommand {
         return (int) Math.min(left, NodeClient.EVENTS_MAX);
     }
 
-    /** What comes behind a page; nothing, and the same place, while a node that is followed is away. */
+    /** The next page. While a followed node is away, this is an empty page with the same cursor. */
     private EventsPage next(NodeClient node, Who who, EventsPage page, int size, Output output) {
         try {
             EventsPage next = node.events(who, Optional.of(page.next()), size);
@@ -108,7 +108,7 @@ public final class EventsCommand extends ClientCommand {
             }
             return next;
         } catch (Failure e) {
-            if (!follow || !Outage.mayPass(e)) {
+            if (!follow || !Refused.mayPass(e)) {
                 throw e;
             }
             if (!isAway) {

@@ -1,19 +1,20 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.EdgeAnswer;
+import dev.likewise.cli.client.Edge;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Registers;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Stamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ public final class ExplainCommand extends ClientCommand {
         Names.check("user", member);
         Who who = client.who(shell);
         List<NodeClient> nodes = client.nodes(shell, output::detail);
-        Survey<EdgeAnswer> survey = Survey.of(nodes, node -> node.edge(who, post, member));
+        Survey<Edge> survey = Survey.of(nodes, node -> node.edge(who, post, member));
         nodes.forEach(NodeClient::close);
         Labels.requireDistinct(survey.answers());
         Registers registers = new Registers(
@@ -66,10 +67,10 @@ public final class ExplainCommand extends ClientCommand {
         return registers.agree() ? ExitCode.OK : ExitCode.NO;
     }
 
-    private void print(Survey<EdgeAnswer> survey, Registers registers, Output output) {
+    private void print(Survey<Edge> survey, Registers registers, Output output) {
         Table table = new Table("AT", "SAYS", "TAPPED", "", "BY", "COUNTED BY", "");
         for (int i = 0; i < registers.nodes().size(); i++) {
-            EdgeAnswer edge = registers.edges().get(i);
+            Edge edge = registers.edges().get(i);
             Optional<Stamp> stamp = edge.stamp();
             table.row(
                     registers.nodes().get(i),
@@ -93,12 +94,12 @@ public final class ExplainCommand extends ClientCommand {
         }
     }
 
-    /** The part of the time that the column before it cuts: microseconds, and the place within one. */
+    /** What the time in the column before leaves out: the microseconds and the counter. */
     private static String place(Stamp stamp) {
         return "+" + stamp.time().micros() % 1000 + " µs #" + stamp.time().counter();
     }
 
-    private static String credits(EdgeAnswer edge) {
+    private static String credits(Edge edge) {
         return edge.credits().isEmpty()
                 ? "nobody"
                 : edge.credits().entrySet().stream()
@@ -107,19 +108,19 @@ public final class ExplainCommand extends ClientCommand {
                         .collect(Collectors.joining(", "));
     }
 
-    private Map<String, Object> json(Survey<EdgeAnswer> survey, Registers registers) {
+    private Map<String, Object> json(Survey<Edge> survey, Registers registers) {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (int i = 0; i < registers.nodes().size(); i++) {
-            Answer<EdgeAnswer> answer = survey.answers().get(i);
+            Answer<Edge> answer = survey.answers().get(i);
             Map<String, Object> node = new LinkedHashMap<>();
             node.put("url", answer.url());
             node.put("region", answer.region());
             node.put("node", answer.node());
             node.put("wins", registers.wins(i));
-            node.put("edge", answer.value().body());
+            node.put("edge", answer.body());
             nodes.add(node);
         }
-        EdgeAnswer winner = registers.winner();
+        Edge winner = registers.winner();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("post", post);
         json.put("user", member);
@@ -130,5 +131,91 @@ public final class ExplainCommand extends ClientCommand {
         json.put("nodes", nodes);
         json.put("unreachable", survey.missingJson());
         return json;
+    }
+
+    /**
+     * The registers of one like on several nodes. The register with the largest stamp wins as a whole, see {@code
+     * docs/counting.md}.
+     *
+     * @param nodes the names of the nodes, at least one
+     * @param edges the register of each node, in the same order
+     */
+    private record Registers(List<String> nodes, List<Edge> edges) {
+        private static final long MICROS_PER_MILLI = 1000;
+        private static final double MICROS_PER_SECOND = 1e6;
+
+        Edge winner() {
+            return edges.stream().max(Edge.BY_STAMP).orElseThrow();
+        }
+
+        /** Whether a node has the winning register. */
+        boolean wins(int node) {
+            return edges.get(node).stamp().equals(winner().stamp());
+        }
+
+        boolean agree() {
+            return edges.stream().allMatch(edge -> edge.isSameAs(edges.get(0)));
+        }
+
+        /** The winning tap and why it wins, in one or two sentences. */
+        String explanation(String post, String user) {
+            Edge winner = winner();
+            if (winner.stamp().isEmpty()) {
+                return "nobody there has ever heard of a tap of " + user + " on " + post;
+            }
+            Stamp stamp = winner.stamp().get();
+            String what = user + (winner.present() ? " likes " : " does not like ") + post + ": the "
+                    + tapped(winner, stamp) + " of " + winner.at();
+            Optional<Edge> second = edges.stream()
+                    .filter(edge -> !edge.stamp().equals(winner.stamp()))
+                    .max(Edge.BY_STAMP);
+            if (second.isEmpty()) {
+                return what + " is the last tap"
+                        + (agree()
+                                ? ""
+                                : ", but not all hold the same under its stamp, which no run of the protocol leaves: see"
+                                        + " likewise audit");
+            }
+            List<String> losers = new ArrayList<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                if (!wins(i)) {
+                    losers.add(nodes.get(i));
+                }
+            }
+            return what + " wins, " + why(stamp, second.get()) + "; " + String.join(", ", losers)
+                    + (losers.size() == 1 ? " takes it over" : " take it over") + " on hearing of it";
+        }
+
+        private static String tapped(Edge edge, Stamp stamp) {
+            return (edge.present() ? "like" : "unlike") + " at " + stamp.replica().region() + "/"
+                    + stamp.replica().node();
+        }
+
+        private static String why(Stamp winner, Edge second) {
+            if (second.stamp().isEmpty()) {
+                return "as no other tap is known";
+            }
+            Stamp loser = second.stamp().get();
+            String than = " than the " + tapped(second, loser);
+            HybridTimestamp late = winner.time();
+            HybridTimestamp early = loser.time();
+            if (late.micros() != early.micros()) {
+                return "as it is " + span(late.micros() - early.micros()) + " later" + than;
+            }
+            if (late.counter() != early.counter()) {
+                return "as it has the later place, " + late.counter() + ", within the same microsecond" + than;
+            }
+            return "as both are of the same time and " + winner.replica() + " comes after " + loser.replica()
+                    + " as text";
+        }
+
+        private static String span(long micros) {
+            if (micros < MICROS_PER_MILLI) {
+                return micros + " µs";
+            }
+            return micros < MICROS_PER_SECOND
+                    ? micros / MICROS_PER_MILLI + " ms"
+                    : String.format(Locale.ROOT, "%,.1f s", micros / MICROS_PER_SECOND);
+        }
     }
 }

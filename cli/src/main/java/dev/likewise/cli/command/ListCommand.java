@@ -1,52 +1,153 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Page;
+import dev.likewise.cli.client.NodeClient.Page;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.output.Output;
+import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** A command that shows a list page by page, as the nearest node knows it. */
-abstract class ListCommand extends ClientCommand {
+/** A command that shows one page of a list, or all pages, from the nearest node. */
+public abstract class ListCommand extends ClientCommand {
+    private static final int LIMIT_MAX = 1_000;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "50",
+            description = "How many at once, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+    int limit;
+
+    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Go on where an answer before ended.")
+    String cursor;
+
+    @Option(names = "--all", description = "All of the list, page by page.")
+    boolean all;
+
     private final String list;
     private final String name;
 
-    @Mixin
-    PageOptions page;
-
     /**
-     * @param list what the list is called in JSON
-     * @param name what its entries name
+     * @param list the name of the list in JSON
+     * @param name the name of an entry's id in JSON
      */
-    ListCommand(Shell shell, String list, String name) {
+    private ListCommand(Shell shell, String list, String name) {
         super(shell);
         this.list = list;
         this.name = name;
     }
 
-    /** Refuses what is not worth asking for. */
+    /** {@code likewise likers}. */
+    @Command(
+            name = "likers",
+            description = "Who likes a post, by user id, as the nearest node knows. Nodes tell users only.",
+            footer = {
+                "",
+                "With -q only the ids, one a line; with --all --json an object for each page.",
+                "",
+                "Examples:",
+                "  likewise likers p1 --user u1",
+                "  likewise likers p1 --user u1 --all -q"
+            })
+    public static final class Likers extends ListCommand {
+        @Parameters(paramLabel = "POST", description = "The post.")
+        String post;
+
+        public Likers(Shell shell) {
+            super(shell, "likers", "user");
+        }
+
+        @Override
+        void check() {
+            Names.check("post", post);
+        }
+
+        @Override
+        Page ask(NodeClient node, Who who, Optional<String> from, int size) {
+            return node.likers(who, post, from, size);
+        }
+    }
+
+    /** {@code likewise likes}. */
+    @Command(
+            name = "likes",
+            description = "What a user likes, newest first, as the nearest node knows.",
+            footer = {
+                "",
+                "With -q only the posts, one a line; with --all --json an object for each page.",
+                "",
+                "Examples:",
+                "  likewise likes --user u1",
+                "  likewise likes --user u1 --limit 10 --json"
+            })
+    public static final class Likes extends ListCommand {
+        public Likes(Shell shell) {
+            super(shell, "likes", "post");
+        }
+
+        @Override
+        Page ask(NodeClient node, Who who, Optional<String> from, int size) {
+            return node.likes(who, from, size);
+        }
+    }
+
+    /** Checks the parameters before a node is called. */
     void check() {}
 
-    /** One page. */
-    abstract Answer<Page> ask(NodeClient node, Who who, Optional<String> cursor, int limit);
+    abstract Page ask(NodeClient node, Who who, Optional<String> from, int size);
 
     @Override
     final int run(Output output) {
         check();
         Who who = client.whoRequired(shell);
         try (Nearest nearest = client.nearest(shell, output::detail)) {
-            page.print(
-                    output,
-                    list,
-                    name,
-                    (cursor, limit) ->
-                            nearest.call(node -> ask(node, who, cursor, limit)).value());
+            if (limit < 1 || limit > LIMIT_MAX) {
+                throw Failure.usage("--limit: " + limit + " (expected: 1 to " + LIMIT_MAX + ")");
+            }
+            Optional<String> next = Optional.ofNullable(cursor);
+            do {
+                Optional<String> from = next;
+                Page page = nearest.call(node -> ask(node, who, from, limit));
+                print(output, page);
+                next = page.next();
+            } while (all && next.isPresent());
         }
         return ExitCode.OK;
+    }
+
+    private void print(Output output, Page page) {
+        if (output.isJson()) {
+            output.json(json(page));
+        } else if (output.isQuiet()) {
+            page.entries().forEach(entry -> output.line(entry.name()));
+        } else {
+            Table table = new Table(name.toUpperCase(Locale.ROOT), "AT");
+            page.entries().forEach(entry -> table.row(entry.name(), entry.at()));
+            output.table(table);
+            if (!all) {
+                page.next().ifPresent(more -> output.note("there are more: --cursor " + more + ", or --all"));
+            }
+        }
+    }
+
+    private Map<String, Object> json(Page page) {
+        List<Map<String, Object>> entries = new ArrayList<>();
+        page.entries().forEach(entry -> entries.add(Map.of(name, entry.name(), "at", entry.at())));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put(list, entries);
+        json.put("next_cursor", page.next().orElse(null));
+        return json;
     }
 }

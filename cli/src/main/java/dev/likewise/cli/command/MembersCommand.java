@@ -1,8 +1,8 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.MemberEntry;
-import dev.likewise.cli.client.PeerEntry;
+import dev.likewise.node.api.MemberStatus;
+import dev.likewise.node.api.PeerStatus;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
@@ -27,8 +27,8 @@ public final class MembersCommand extends ClientCommand {
     @Override
     int run(Output output) {
         try (AdminClient node = client.adminClient(shell, output::detail, "members asks one node")) {
-            List<MemberEntry> members = node.members();
-            List<PeerEntry> peers = node.peers();
+            List<MemberStatus> members = node.members();
+            List<PeerStatus> peers = node.peers().value();
             String self = node.self();
             if (output.isJson()) {
                 output.json(Map.of(
@@ -37,50 +37,39 @@ public final class MembersCommand extends ClientCommand {
                                 .map(member -> json(member, link(member, self, peers)))
                                 .toList()));
             } else {
-                output.table(table(members, self, peers));
+                Table table = new Table("REPLICA", "STATE", "LINK", "GOSSIP");
+                members.forEach(member -> table.row(
+                        member.replica(),
+                        member.retired() ? "retired" : isAway(member, self, peers) ? "away" : "active",
+                        link(member, self, peers),
+                        String.join(" ", member.gossip())));
+                output.table(table);
             }
         }
         return ExitCode.OK;
     }
 
-    private static Table table(List<MemberEntry> members, String self, List<PeerEntry> peers) {
-        Table table = new Table("REPLICA", "STATE", "LINK", "GOSSIP");
-        members.forEach(member -> table.row(
-                member.replica(),
-                state(member, self, peers),
-                link(member, self, peers),
-                String.join(" ", member.gossip())));
-        return table;
-    }
-
-    private static String state(MemberEntry member, String self, List<PeerEntry> peers) {
-        if (member.retired()) {
-            return "retired";
-        }
-        return isAway(member, self, peers) ? "away" : "active";
-    }
-
-    /** Whether a node waits for a member that it has no link to. */
-    static boolean isAway(MemberEntry member, String self, List<PeerEntry> peers) {
+    /** Whether a node has no link to a member that it waits for. */
+    static boolean isAway(MemberStatus member, String self, List<PeerStatus> peers) {
         return !member.retired()
                 && !member.replica().equals(self)
                 && peers.stream()
                         .noneMatch(peer -> peer.isUp() && peer.replica().equals(member.replica()));
     }
 
-    /** What the asked node has by way of a link to a member. */
-    static String link(MemberEntry member, String self, List<PeerEntry> peers) {
+    /** The state of a node's link to a member. */
+    static String link(MemberStatus member, String self, List<PeerStatus> peers) {
         if (member.replica().equals(self)) {
             return "this node";
         }
         return peers.stream()
                 .filter(peer -> peer.replica().equals(member.replica()))
-                .map(PeerEntry::stateWithReason)
+                .map(PeersCommand::state)
                 .findFirst()
                 .orElse("none");
     }
 
-    private static Map<String, Object> json(MemberEntry member, String link) {
+    private static Map<String, Object> json(MemberStatus member, String link) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("replica", member.replica());
         json.put("region", member.region());

@@ -1,7 +1,8 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.PeerEntry;
+import dev.likewise.cli.client.Answer;
+import dev.likewise.node.api.PeerStatus;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.output.Text;
@@ -29,23 +30,23 @@ public final class PeersCommand extends ClientCommand {
     @Override
     int run(Output output) {
         try (AdminClient node = client.adminClient(shell, output::detail, "peers asks one node")) {
-            List<PeerEntry> peers = node.peers();
+            Answer<List<PeerStatus>> peers = node.peers();
             if (output.isJson()) {
-                output.json(Map.of("peers", peers.stream().map(PeerEntry::body).toList()));
-            } else if (peers.isEmpty()) {
+                output.json(Map.of("peers", peers.body().list("peers")));
+            } else if (peers.value().isEmpty()) {
                 output.line("this node has no peers");
             } else {
-                output.table(table(peers));
+                output.table(table(peers.value()));
             }
         }
         return ExitCode.OK;
     }
 
-    private static Table table(List<PeerEntry> peers) {
+    private static Table table(List<PeerStatus> peers) {
         Table table = new Table("PEER", "STATE", "RECORDS BEHIND", "SECONDS", "ROUND TRIP", "CLOCK", "IN", "OUT");
         peers.forEach(peer -> table.row(
                 peer.replica(),
-                peer.stateWithReason(),
+                state(peer),
                 peer.isMet() ? peer.lagRecords() : "?",
                 peer.isMet() ? String.format(Locale.ROOT, "%,.1f", peer.lagSeconds()) : "?",
                 peer.roundTripMicros() < 0 ? "?" : millis("%.1f ms", peer.roundTripMicros()),
@@ -53,6 +54,14 @@ public final class PeersCommand extends ClientCommand {
                 Text.bytes(peer.bytesIn()),
                 Text.bytes(peer.bytesOut())));
         return table;
+    }
+
+    /** {@code up}, or {@code down: } and the reason. A reason that begins with the state stands alone. */
+    static String state(PeerStatus peer) {
+        if (peer.reason().startsWith(peer.state())) {
+            return peer.reason();
+        }
+        return peer.reason().isEmpty() ? peer.state() : peer.state() + ": " + peer.reason();
     }
 
     private static String millis(String format, long micros) {

@@ -1,13 +1,13 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.Outage;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Asking again and again, ever more slowly, until the answer is good or time is up. */
+/** Asks repeatedly, with growing pauses, until the answer is good or the time is over. */
 final class Polling {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
@@ -23,10 +23,10 @@ final class Polling {
     }
 
     /**
-     * The first good answer, or the last one before time was up. Asks at least once.
+     * The first good answer, or the last one before the time was over. Asks at least once.
      *
-     * <p>Whoever could be asked once may be away for a while after that; whoever cannot be asked at all is a mistake, and
-     * nothing is waited for.
+     * <p>A node that answered the first time may be away later, and this waits for it. If the first question fails, the URL is
+     * probably wrong, and this throws at once.
      */
     <T> T until(Predicate<T> good, Supplier<T> question) {
         Duration pause = FIRST_PAUSE;
@@ -44,7 +44,7 @@ final class Polling {
                 answer = question.get();
                 outage = null;
             } catch (Failure e) {
-                if (!Outage.mayPass(e)) {
+                if (!Refused.mayPass(e)) {
                     throw e;
                 }
                 outage = e;

@@ -1,8 +1,11 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.MemberEntry;
-import dev.likewise.cli.client.RetireAnswer;
+import dev.likewise.cli.client.Answer;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.MemberStatus;
+import dev.likewise.node.api.Retirements.Retired;
+import java.util.stream.Collectors;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -43,9 +46,9 @@ public final class RetireCommand extends ClientCommand {
     int run(Output output) {
         try (AdminClient node =
                 client.adminClient(shell, output::detail, "retire asks one node, which tells the others")) {
-            List<MemberEntry> members = node.members();
-            MemberEntry member = find(members);
-            String link = MembersCommand.link(member, node.self(), node.peers());
+            List<MemberStatus> members = node.members();
+            MemberStatus member = find(members);
+            String link = MembersCommand.link(member, node.self(), node.peers().value());
             if (link.equals("this node")) {
                 throw Failure.usage("a node does not retire itself: give --admin of another one");
             }
@@ -60,17 +63,17 @@ public final class RetireCommand extends ClientCommand {
         }
     }
 
-    private MemberEntry find(List<MemberEntry> members) {
+    private MemberStatus find(List<MemberStatus> members) {
         return members.stream()
                 .filter(member -> member.replica().equals(replica))
                 .findFirst()
                 .orElseThrow(() -> Failure.usage("no replica is called '" + replica + "': there are "
                         + String.join(
-                                ", ", members.stream().map(MemberEntry::replica).toList())));
+                                ", ", members.stream().map(MemberStatus::replica).toList())));
     }
 
-    /** What is going to happen, in a few sentences. */
-    private static String words(MemberEntry member, List<MemberEntry> members, String link) {
+    /** What the command would do. */
+    private static String words(MemberStatus member, List<MemberStatus> members, String link) {
         if (member.retired()) {
             return member.replica() + " is retired already.";
         }
@@ -83,7 +86,7 @@ public final class RetireCommand extends ClientCommand {
                 + ", for good; " + others + " active " + (others == 1 ? "member stays." : "members stay.");
     }
 
-    private static void say(Output output, MemberEntry member, List<MemberEntry> members, String link) {
+    private static void say(Output output, MemberStatus member, List<MemberStatus> members, String link) {
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("replica", member.replica());
@@ -96,23 +99,20 @@ public final class RetireCommand extends ClientCommand {
         }
     }
 
-    private static int report(Output output, RetireAnswer answer) {
+    private static int report(Output output, Answer<Retired> answer) {
+        Retired retired = answer.value();
         if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("replica", answer.replica());
-            json.put("known_by", answer.knownBy());
-            json.put("safe", answer.safe());
-            output.json(json);
+            output.json(answer.body().members());
         } else {
+            String known = "known by "
+                    + retired.knownBy().stream().map(ReplicaId::toString).collect(Collectors.joining(", "));
+            String unknown = retired.safe()
+                    ? "there is no other member to tell"
+                    : "no other member has heard of it yet: run this again when one is connected";
             output.verdict(
-                    answer.safe(),
-                    answer.replica() + " is retired; "
-                            + (answer.knownBy().isEmpty()
-                                    ? (answer.safe()
-                                            ? "there is no other member to tell"
-                                            : "no other member has heard of it yet: run this again when one is connected")
-                                    : "known by " + String.join(", ", answer.knownBy())));
+                    retired.safe(),
+                    retired.replica() + " is retired; " + (retired.knownBy().isEmpty() ? unknown : known));
         }
-        return answer.safe() ? ExitCode.OK : ExitCode.NO;
+        return retired.safe() ? ExitCode.OK : ExitCode.NO;
     }
 }

@@ -2,7 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Outage;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.Failure;
@@ -15,14 +15,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One question to several nodes: what those said that answered, and which could not be asked at the moment. Whoever asks
- * shows what there is and then fails with {@link #failIfIncomplete}.
+ * One question to several nodes. A command shows the answers that there are, then fails with {@link #failIfIncomplete}.
  *
  * @param answers at least one, in the order of the nodes
  * @param missing nodes that may answer later
  */
 record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
-    /** A node that did not answer, by the name of its region where another node knows that. */
+    /** A node that did not answer. Its name is its region, if another node knows it; else its URL. */
     record Missing(NodeClient node, String name, Failure why) {
         /** {@code us unreachable (connection refused)}. */
         String sentence() {
@@ -33,9 +32,9 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
     }
 
     /**
-     * Asks all.
+     * Asks all nodes.
      *
-     * @throws Failure if none answers, or one says something that will not change
+     * @throws Failure if no node answers, or one fails in a way that waiting does not solve
      */
     static <T> Survey<T> of(List<NodeClient> nodes, Function<NodeClient, Answer<T>> question) {
         List<Answer<T>> answers = new ArrayList<>();
@@ -46,7 +45,7 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
                 answers.add(question.apply(node));
                 there = node;
             } catch (Failure e) {
-                if (!Outage.mayPass(e)) {
+                if (!Refused.mayPass(e)) {
                     throw e;
                 }
                 failures.put(node, e);
@@ -65,7 +64,7 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
         try {
             return node.regions().value();
         } catch (Failure e) {
-            // Names are a nicety: addresses will do.
+            // Without names, the output shows URLs.
             return Map.of();
         }
     }
@@ -78,7 +77,7 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
                 .orElse(url.toString());
     }
 
-    /** A refusal says more than that nobody is there. */
+    /** Prefers a refusal, because it says more than an unreachable node. */
     private static Failure worst(List<Failure> failures) {
         Optional<Failure> refusal = failures.stream()
                 .filter(failure -> !(failure instanceof Unreachable))

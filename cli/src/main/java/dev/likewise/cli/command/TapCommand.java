@@ -10,21 +10,59 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code like} and {@code unlike}. */
-abstract class TapCommand extends ClientCommand {
+public abstract class TapCommand extends ClientCommand {
     @Parameters(paramLabel = "POST", description = "The post.")
     String post;
 
     private final boolean like;
 
-    TapCommand(Shell shell, boolean like) {
+    private TapCommand(Shell shell, boolean like) {
         super(shell);
         this.like = like;
     }
 
-    /** Whether an unlike of what is not liked is refused. */
+    /** {@code likewise like}. */
+    @Command(
+            name = "like",
+            description = "Likes a post on a user's behalf. Liking it again changes nothing.",
+            footer = {
+                "",
+                "Examples:",
+                "  likewise like p1 --user u1",
+                "  likewise like p1 --user u1 --url http://127.0.0.1:8081 --json",
+                "  likewise like p1 --token-file u1.jwt --url https://us.example.com --url https://eu.example.com"
+            })
+    public static final class Like extends TapCommand {
+        public Like(Shell shell) {
+            super(shell, true);
+        }
+    }
+
+    /** {@code likewise unlike}. */
+    @Command(
+            name = "unlike",
+            description = "Takes a user's like of a post back. Where there is none, nothing changes.",
+            footer = {"", "Examples:", "  likewise unlike p1 --user u1", "  likewise unlike p1 --user u1 --strict"})
+    public static final class Unlike extends TapCommand {
+        @Option(names = "--strict", description = "Be refused (exit code 4) where the user does not like the post.")
+        boolean strict;
+
+        public Unlike(Shell shell) {
+            super(shell, false);
+        }
+
+        @Override
+        boolean strict() {
+            return strict;
+        }
+    }
+
+    /** Whether nodes refuse to unlike a post that is not liked. */
     boolean strict() {
         return false;
     }
@@ -45,7 +83,7 @@ abstract class TapCommand extends ClientCommand {
     }
 
     private Map<String, Object> json(Answer<TapAnswer> answer) {
-        Map<String, Object> json = new LinkedHashMap<>(answer.value().body().members());
+        Map<String, Object> json = new LinkedHashMap<>(answer.body().members());
         json.put("region", answer.region());
         json.put("node", answer.node());
         return json;

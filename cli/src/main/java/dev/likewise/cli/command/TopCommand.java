@@ -2,9 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Outage;
-import dev.likewise.cli.client.TopPosts;
-import dev.likewise.cli.client.TopPosts.Rate;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.output.Text;
@@ -12,6 +10,8 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import java.util.LinkedHashMap;
+import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.HotPosts.HotPost;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +39,7 @@ public final class TopCommand extends ClientCommand {
             names = "-n",
             paramLabel = "N",
             defaultValue = "10",
-            description = "How many, 1 to " + AdminClient.TOP_MAX + " (default: ${DEFAULT-VALUE}).")
+            description = "How many, 1 to " + HotPosts.POSTS_MAX + " (default: ${DEFAULT-VALUE}).")
     int n;
 
     @Mixin
@@ -53,24 +53,24 @@ public final class TopCommand extends ClientCommand {
 
     @Override
     int run(Output output) {
-        if (n < 1 || n > AdminClient.TOP_MAX) {
-            throw Failure.usage("-n: " + n + " (expected: 1 to " + AdminClient.TOP_MAX + ")");
+        if (n < 1 || n > HotPosts.POSTS_MAX) {
+            throw Failure.usage("-n: " + n + " (expected: 1 to " + HotPosts.POSTS_MAX + ")");
         }
         try (AdminClient node = client.adminClient(shell, output::detail, "top asks one node")) {
-            AtomicReference<List<Rate>> shown = new AtomicReference<>(print(node.top(n), output));
+            AtomicReference<List<HotPost>> shown = new AtomicReference<>(print(node.top(n), output));
             watch.again(shell.time(), () -> shown.set(printIfChanged(node, shown.get(), output)));
         }
         return ExitCode.OK;
     }
 
-    /** A node that is away for a while is said once, and waited for. */
-    private List<Rate> printIfChanged(AdminClient node, List<Rate> before, Output output) {
+    /** Reports once that the node is away, then waits for it. */
+    private List<HotPost> printIfChanged(AdminClient node, List<HotPost> before, Output output) {
         try {
-            Answer<TopPosts> answer = node.top(n);
+            Answer<List<HotPost>> answer = node.top(n);
             away = false;
-            return answer.value().posts().equals(before) ? before : print(answer, output);
+            return answer.value().equals(before) ? before : print(answer, output);
         } catch (Failure e) {
-            if (!Outage.mayPass(e)) {
+            if (!Refused.mayPass(e)) {
                 throw e;
             }
             if (!away) {
@@ -81,40 +81,36 @@ public final class TopCommand extends ClientCommand {
         }
     }
 
-    /** @return what was shown */
-    private List<Rate> print(Answer<TopPosts> answer, Output output) {
+    /** @return the posts that were shown */
+    private List<HotPost> print(Answer<List<HotPost>> answer, Output output) {
         if (output.isJson()) {
             output.json(json(answer));
         } else {
             show(answer, output);
         }
-        return answer.value().posts();
+        return answer.value();
     }
 
-    private void show(Answer<TopPosts> answer, Output output) {
+    private void show(Answer<List<HotPost>> answer, Output output) {
         if (watch.isOn()) {
             output.clear();
         }
-        TopPosts top = answer.value();
+        List<HotPost> posts = answer.value();
+        String window = String.format(Locale.ROOT, "%.0f s", answer.body().decimal("window_seconds"));
         if (output.isQuiet()) {
-            top.posts().forEach(rate -> output.line(Text.printable(rate.post())));
-        } else if (top.posts().isEmpty()) {
-            output.line("no taps at " + Labels.of(answer) + " within " + seconds(top));
+            posts.forEach(post -> output.line(Text.printable(post.post())));
+        } else if (posts.isEmpty()) {
+            output.line("no taps at " + Labels.of(answer) + " within " + window);
         } else {
             Table table = new Table("POST", "TAPS/S");
-            top.posts()
-                    .forEach(rate -> table.row(rate.post(), String.format(Locale.ROOT, "%,.1f", rate.tapsPerSecond())));
+            posts.forEach(post -> table.row(post.post(), String.format(Locale.ROOT, "%,.1f", post.tapsPerSecond())));
             output.table(table);
-            output.note("at " + Labels.of(answer) + ", over " + seconds(top));
+            output.note("at " + Labels.of(answer) + ", over " + window);
         }
     }
 
-    private static String seconds(TopPosts top) {
-        return String.format(Locale.ROOT, "%.0f s", top.windowSeconds());
-    }
-
-    private static Map<String, Object> json(Answer<TopPosts> answer) {
-        Map<String, Object> json = new LinkedHashMap<>(answer.value().body().members());
+    private static Map<String, Object> json(Answer<List<HotPost>> answer) {
+        Map<String, Object> json = new LinkedHashMap<>(answer.body().members());
         json.put("region", answer.region());
         json.put("node", answer.node());
         return json;

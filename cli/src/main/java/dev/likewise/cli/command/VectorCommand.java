@@ -1,9 +1,9 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.Agreement;
+import dev.likewise.cli.client.PostVector.Agreement;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Outage;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.PostVector;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.output.Output;
@@ -79,7 +79,7 @@ public final class VectorCommand extends ClientCommand {
         return Survey.of(nodes, node -> node.vector(who, post));
     }
 
-    /** As {@link #ask}; what was before where nobody answers for a moment. With a note when a node goes away. */
+    /** Asks again, and notes when a node goes away. Returns the earlier answers while no node answers. */
     private Survey<PostVector> askIfThere(List<NodeClient> nodes, Who who, Survey<PostVector> before, Output output) {
         try {
             Survey<PostVector> survey = ask(nodes, who);
@@ -87,7 +87,7 @@ public final class VectorCommand extends ClientCommand {
             survey.missing().forEach(one -> noteOnce(one.node().url(), one.why(), output));
             return survey;
         } catch (Failure e) {
-            if (!Outage.mayPass(e)) {
+            if (!Refused.mayPass(e)) {
                 throw e;
             }
             noteOnce(nodes.get(0).url(), e, output);
@@ -102,7 +102,7 @@ public final class VectorCommand extends ClientCommand {
         }
     }
 
-    /** What counts as a change: not the lag, which is always another. */
+    /** What counts as a change. The lag does not, because it changes all the time. */
     private static List<Object> columns(Survey<PostVector> survey) {
         return survey.answers().stream()
                 .<Object>map(answer -> List.of(
@@ -131,7 +131,7 @@ public final class VectorCommand extends ClientCommand {
         }
     }
 
-    /** The command that shows where they differ, whole. */
+    /** The whole command that shows the differences. */
     private String compare(Survey<PostVector> survey) {
         return "likewise compare " + Text.printable(post)
                 + survey.answers().stream()
@@ -169,7 +169,7 @@ public final class VectorCommand extends ClientCommand {
             block.put("url", answer.url());
             block.put("region", answer.region());
             block.put("node", answer.node());
-            block.put("vector", answer.value().body());
+            block.put("vector", answer.body());
             blocks.add(block);
         }
         Map<String, Object> json = new LinkedHashMap<>();

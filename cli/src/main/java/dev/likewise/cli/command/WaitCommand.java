@@ -1,9 +1,10 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.Convergence;
-import dev.likewise.cli.client.NodeState;
-import dev.likewise.cli.client.ShardState;
+import dev.likewise.cli.client.Answer;
+import dev.likewise.node.api.NodeView.ShardDigest;
+import java.util.HashSet;
+import java.util.function.Function;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
@@ -50,28 +51,30 @@ public final class WaitCommand extends ClientCommand {
             throw Failure.usage("wait --converged needs two nodes or more: give --admin once for each");
         }
         Polling polling = new Polling(shell.time(), client.timeoutOr(TIMEOUT));
-        Seen seen = polling.until(one -> one.convergence().isReached(), () -> Seen.of(states(nodes)));
+        Comparison comparison = polling.until(Comparison::isEqual, () -> Comparison.of(digests(nodes)));
         nodes.forEach(AdminClient::close);
         if (output.isJson()) {
-            output.json(seen.json(polling.waited()));
+            output.json(comparison.json(polling.waited()));
         } else {
-            seen.print(output, polling.waited());
+            comparison.print(output, polling.waited());
         }
-        return seen.convergence().isReached() ? ExitCode.OK : ExitCode.NO;
+        return comparison.isEqual() ? ExitCode.OK : ExitCode.NO;
     }
 
-    private static List<NodeState> states(List<AdminClient> nodes) {
-        List<NodeState> states = new ArrayList<>();
+    /** The digests of all shards, by replica, in the order of the nodes. */
+    private static Map<String, List<ShardDigest>> digests(List<AdminClient> nodes) {
+        Map<String, List<ShardDigest>> digests = new LinkedHashMap<>();
         List<Unreachable> unreachable = new ArrayList<>();
         Map<String, URI> seen = new HashMap<>();
         for (AdminClient node : nodes) {
             try {
-                NodeState state = node.state();
-                URI before = seen.put(state.replica(), node.url());
+                Answer<List<ShardDigest>> answer = node.digests();
+                String replica = answer.body().text("replica");
+                URI before = seen.put(replica, node.url());
                 if (before != null) {
-                    throw Labels.sameNode(before, node.url(), state.replica());
+                    throw Labels.sameNode(before, node.url(), replica);
                 }
-                states.add(state);
+                digests.put(replica, answer.value());
             } catch (Unreachable e) {
                 unreachable.add(e);
             }
@@ -79,68 +82,102 @@ public final class WaitCommand extends ClientCommand {
         if (!unreachable.isEmpty()) {
             throw Unreachable.all(unreachable);
         }
-        return states;
+        return digests;
     }
 
-    /** The nodes' states at about the same time. */
-    private record Seen(List<NodeState> nodes, Convergence convergence) {
-        static Seen of(List<NodeState> nodes) {
-            return new Seen(nodes, Convergence.of(nodes));
+    /**
+     * Compares the nodes, shard by shard.
+     *
+     * @param nodes their replicas
+     * @param shards how many shards the first node has
+     * @param registers how many registers the first node has
+     */
+    private record Comparison(List<String> nodes, int shards, long registers, List<Difference> differences) {
+        /**
+         * One value that is not the same on all nodes.
+         *
+         * @param what {@code edges}, {@code columns}, or {@code how many} for the number of shards
+         * @param values one for each node
+         */
+        private record Difference(int shard, String what, List<String> values) {}
+
+        static Comparison of(Map<String, List<ShardDigest>> digests) {
+            List<List<ShardDigest>> nodes = List.copyOf(digests.values());
+            List<ShardDigest> first = nodes.get(0);
+            List<Difference> differences = new ArrayList<>();
+            compare(differences, 0, "how many", nodes, shards -> "" + shards.size());
+            if (differences.isEmpty()) {
+                for (int i = 0; i < first.size(); i++) {
+                    int shard = i;
+                    compare(differences, shard, "edges", nodes, shards -> shards.get(shard).edges());
+                    compare(differences, shard, "columns", nodes, shards -> shards.get(shard).columns());
+                }
+            }
+            return new Comparison(
+                    List.copyOf(digests.keySet()),
+                    first.size(),
+                    first.stream().mapToLong(ShardDigest::registers).sum(),
+                    differences);
         }
 
-        private List<String> names() {
-            return nodes.stream().map(NodeState::replica).toList();
+        private static void compare(
+                List<Difference> differences,
+                int shard,
+                String what,
+                List<List<ShardDigest>> nodes,
+                Function<List<ShardDigest>, String> value) {
+            List<String> values = nodes.stream().map(value).toList();
+            if (new HashSet<>(values).size() > 1) {
+                differences.add(new Difference(shard, what, values));
+            }
         }
 
-        private long registers() {
-            return nodes.get(0).shards().stream()
-                    .mapToLong(ShardState::registers)
-                    .sum();
+        boolean isEqual() {
+            return differences.isEmpty();
         }
 
         Map<String, Object> json(Duration waited) {
-            List<Map<String, Object>> differences = new ArrayList<>();
-            for (Convergence.Difference difference : convergence.differences()) {
+            List<Map<String, Object>> all = new ArrayList<>();
+            for (Difference difference : differences) {
                 Map<String, Object> values = new LinkedHashMap<>();
                 for (int i = 0; i < nodes.size(); i++) {
-                    values.put(names().get(i), difference.values().get(i));
+                    values.put(nodes.get(i), difference.values().get(i));
                 }
                 Map<String, Object> one = new LinkedHashMap<>();
                 one.put("shard", difference.shard());
                 one.put("what", difference.what());
                 one.put("values", values);
-                differences.add(one);
+                all.add(one);
             }
             Map<String, Object> json = new LinkedHashMap<>();
-            json.put("converged", convergence.isReached());
+            json.put("converged", isEqual());
             json.put("waited_ms", waited.toMillis());
-            json.put("nodes", names());
-            json.put("shards", nodes.get(0).shards().size());
-            json.put("registers", registers());
-            json.put("differences", differences);
+            json.put("nodes", nodes);
+            json.put("shards", shards);
+            json.put("registers", registers);
+            json.put("differences", all);
             return json;
         }
 
         void print(Output output, Duration waited) {
-            if (convergence.isReached()) {
+            String seconds = Text.seconds(waited.toMillis() / 1e3);
+            if (isEqual()) {
                 output.verdict(
                         true,
-                        nodes.size() + " nodes hold the same: "
-                                + Text.count(nodes.get(0).shards().size(), "shard") + ", "
-                                + Text.count(registers(), "register") + " (after "
-                                + Text.seconds(waited.toMillis() / 1e3) + ")");
+                        nodes.size() + " nodes hold the same: " + Text.count(shards, "shard") + ", "
+                                + Text.count(registers, "register") + " (after " + seconds + ")");
                 return;
             }
             List<String> headings = new ArrayList<>(List.of("SHARD", "WHAT"));
-            headings.addAll(names());
+            headings.addAll(nodes);
             Table table = new Table(headings);
-            for (Convergence.Difference difference : convergence.differences()) {
+            for (Difference difference : differences) {
                 List<Object> row = new ArrayList<>(List.of("" + difference.shard(), difference.what()));
                 difference.values().forEach(value -> row.add(shortened(value)));
                 table.row(row);
             }
             output.table(table);
-            output.verdict(false, "not converged after " + Text.seconds(waited.toMillis() / 1e3));
+            output.verdict(false, "not converged after " + seconds);
         }
 
         private static String shortened(String digest) {

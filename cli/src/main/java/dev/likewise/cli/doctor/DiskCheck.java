@@ -1,7 +1,7 @@
 package dev.likewise.cli.doctor;
 
 import dev.likewise.cli.output.Text;
-import dev.likewise.cli.shell.FileTrouble;
+import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,7 +56,7 @@ public final class DiskCheck {
         } catch (IOException e) {
             return List.of(Finding.wrong(
                     "disk",
-                    there + " cannot be written to (" + FileTrouble.reason(e) + ")",
+                    there + " cannot be written to (" + Failure.fileReason(e) + ")",
                     "see to the disk, then ask again"));
         }
     }

@@ -13,12 +13,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Reads responses from one connection, each within a deadline. */
+/** Reads responses from one connection, each before a deadline. */
 final class AnswerReader {
     private static final int LINE_BYTES_MAX = 16 << 10;
     private static final int HEADERS_MAX = 100;
-    /** Twice as much, while it grows, is what client commands have the memory for. */
+    /** A growing buffer needs twice this memory for a moment; client commands have that much. */
     private static final int BODY_BYTES_MAX = 64 << 20;
+
+    /** The connection ended before the first byte of an answer; perhaps it was idle for too long. */
+    static final class NoAnswerException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoAnswerException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
 
     private final Socket socket;
     private final InputStream in;
@@ -67,7 +76,7 @@ final class AnswerReader {
             try {
                 return Integer.parseInt(line.substring(9, 12));
             } catch (NumberFormatException e) {
-                // falls through: not a status line
+                // Not a status line.
             }
         }
         throw new ProtocolException("the answer is not HTTP/1.1");
@@ -77,7 +86,7 @@ final class AnswerReader {
         Map<String, String> headers = new HashMap<>();
         for (String line = line(); !line.isEmpty(); line = line()) {
             int colon = line.indexOf(':');
-            // RFC 9110, 5.5: no control characters; a terminal would obey them.
+            // RFC 9110, section 5.5, forbids control characters. A terminal would obey them.
             boolean isText = line.chars().noneMatch(c -> c != '\t' && Character.isISOControl(c));
             if (colon <= 0 || !isText || headers.size() == HEADERS_MAX) {
                 throw new ProtocolException("the answer has a bad header");
@@ -114,7 +123,7 @@ final class AnswerReader {
             line();
         }
         while (!line().isEmpty()) {
-            // trailers, of no interest
+            // Skip the trailers.
         }
         return body.toByteArray();
     }
@@ -132,7 +141,7 @@ final class AnswerReader {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // falls through: not a length
+            // Not a length.
         }
         throw new ProtocolException("the answer has a bad length");
     }

@@ -30,12 +30,12 @@ public final class HttpAnswer {
         return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
     }
 
-    /** Not a copy. */
+    /** The array itself, not a copy. */
     public byte[] body() {
         return body;
     }
 
-    /** Whether the server keeps the connection. */
+    /** Whether the server keeps the connection open. */
     boolean keepsConnection() {
         return !"close".equalsIgnoreCase(headers.get("connection"));
     }

@@ -4,12 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One request, built by its {@code with…} methods; for one thread. */
+/** One request, built by its {@code with…} methods. For one thread. */
 public final class HttpCall {
     private static final byte[] NOTHING = {};
+    private static final String UNRESERVED = "-._~:";
 
     private final String method;
-    private final String target;
+    private String target;
     private final List<String> headerLines = new ArrayList<>();
     private byte[] body = NOTHING;
 
@@ -17,6 +18,21 @@ public final class HttpCall {
     public HttpCall(String method, String target) {
         this.method = method;
         this.target = target;
+    }
+
+    /** @param segments of the path; each may have any character */
+    public static HttpCall of(String method, String... segments) {
+        StringBuilder path = new StringBuilder();
+        for (String segment : segments) {
+            path.append('/').append(encoded(segment));
+        }
+        return new HttpCall(method, path.toString());
+    }
+
+    /** @param value may have any character */
+    public HttpCall withQuery(String name, String value) {
+        target += (target.indexOf('?') < 0 ? '?' : '&') + name + '=' + encoded(value);
+        return this;
     }
 
     /** @throws IllegalArgumentException if the value is not printable ASCII */
@@ -37,6 +53,22 @@ public final class HttpCall {
         return text.chars().allMatch(c -> c >= 0x20 && c < 0x7F);
     }
 
+    /** Encodes dots, too, in a text that has only dots: such a segment would mean a parent directory. */
+    private static String encoded(String text) {
+        boolean dots = text.chars().allMatch(c -> c == '.');
+        StringBuilder encoded = new StringBuilder(text.length());
+        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) (b & 0xFF);
+            boolean alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            if (!dots && (alphanumeric || UNRESERVED.indexOf(c) >= 0)) {
+                encoded.append(c);
+            } else {
+                encoded.append(String.format("%%%02X", (int) c));
+            }
+        }
+        return encoded.toString();
+    }
+
     String method() {
         return method;
     }
@@ -47,7 +79,7 @@ public final class HttpCall {
         return method + " " + target;
     }
 
-    /** The request as it goes over the wire. */
+    /** The request as bytes for the connection. */
     byte[] bytes(String basePath, String host) {
         StringBuilder head = new StringBuilder(256)
                 .append(method)

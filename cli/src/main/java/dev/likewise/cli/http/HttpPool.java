@@ -1,28 +1,33 @@
 package dev.likewise.cli.http;
 
+import dev.likewise.cli.http.AnswerReader.NoAnswerException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 
 /**
- * Connections to one server, as many as there are callers at a time; the one used last is used next. Safe for all threads.
+ * Connections to one server: one for each simultaneous caller. The connection that was used last is used next. Safe for all
+ * threads.
  *
- * <p>Every call must be one that may be sent twice: a connection that turns out to have been closed while it was idle is
- * replaced and the call sent again.
+ * <p>Every call must be safe to repeat: if the server closed an idle connection, the pool sends the call again on a new one.
  */
 public final class HttpPool implements AutoCloseable {
     private final URI base;
     private final Trust trust;
-    private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
+    private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
-    /** @param base {@code http} or {@code https}, with a host; its path is put before every target */
+    /** @param base {@code http} or {@code https}, with a host; its path comes before every target */
     public HttpPool(URI base) {
         this(base, Trust.USUAL);
     }
 
-    /** As {@link #HttpPool(URI)}, where other certificates are believed. */
     public HttpPool(URI base, Trust trust) {
         this.base = base;
         this.trust = trust;
@@ -35,21 +40,21 @@ public final class HttpPool implements AutoCloseable {
     /**
      * Sends a call and waits for the answer, whatever its status.
      *
-     * @throws IOException if there is none in time
+     * @throws IOException if no answer arrives in time
      */
     public HttpAnswer send(HttpCall call, Duration timeout) throws IOException {
-        HttpConnection connection = idle.pollFirst();
+        Connection connection = idle.pollFirst();
         if (connection != null) {
             try {
                 return send(connection, call, timeout);
             } catch (NoAnswerException e) {
-                closeIdle();
+                close();
             }
         }
-        return send(HttpConnection.open(base, trust, timeout), call, timeout);
+        return send(Connection.open(base, trust, timeout), call, timeout);
     }
 
-    private HttpAnswer send(HttpConnection connection, HttpCall call, Duration timeout) throws IOException {
+    private HttpAnswer send(Connection connection, HttpCall call, Duration timeout) throws IOException {
         boolean keep = false;
         try {
             HttpAnswer answer = connection.send(call, timeout);
@@ -64,14 +69,77 @@ public final class HttpPool implements AutoCloseable {
         }
     }
 
-    private void closeIdle() {
-        for (HttpConnection c = idle.pollFirst(); c != null; c = idle.pollFirst()) {
+    /** Closes all idle connections. */
+    @Override
+    public void close() {
+        for (Connection c = idle.pollFirst(); c != null; c = idle.pollFirst()) {
             c.close();
         }
     }
 
-    @Override
-    public void close() {
-        closeIdle();
+    /** One connection. It has one request at a time, from one thread at a time. */
+    private static final class Connection {
+        private final Socket socket;
+        private final AnswerReader reader;
+        private final String basePath;
+        private final String host;
+
+        private Connection(Socket socket, URI base) throws IOException {
+            this.socket = socket;
+            this.reader = new AnswerReader(socket);
+            this.basePath = base.getRawPath() == null ? "" : base.getRawPath().replaceAll("/+$", "");
+            this.host = base.getRawAuthority();
+        }
+
+        static Connection open(URI base, Trust trust, Duration timeout) throws IOException {
+            boolean secure = "https".equalsIgnoreCase(base.getScheme());
+            int port = base.getPort() >= 0 ? base.getPort() : secure ? 443 : 80;
+            String host = base.getHost().replaceAll("^\\[|]$", "");
+            InetSocketAddress address = new InetSocketAddress(host, port);
+            if (address.isUnresolved()) {
+                throw new UnknownHostException("unknown host");
+            }
+            int timeoutMillis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+            Socket socket = new Socket();
+            try {
+                socket.connect(address, timeoutMillis);
+                socket.setTcpNoDelay(true);
+                if (secure) {
+                    socket.setSoTimeout(timeoutMillis);
+                    socket = encrypted(socket, trust, host, port);
+                }
+                return new Connection(socket, base);
+            } catch (IOException | RuntimeException e) {
+                socket.close();
+                throw e;
+            }
+        }
+
+        private static Socket encrypted(Socket plain, Trust trust, String host, int port) throws IOException {
+            SSLSocket socket = (SSLSocket) trust.sockets().createSocket(plain, host, port, true);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+            return socket;
+        }
+
+        HttpAnswer send(HttpCall call, Duration timeout) throws IOException {
+            long deadline = System.nanoTime() + timeout.toNanos();
+            try {
+                socket.getOutputStream().write(call.bytes(basePath, host));
+            } catch (IOException e) {
+                throw new NoAnswerException(e);
+            }
+            return reader.read(call.method(), deadline);
+        }
+
+        void close() {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                // All wanted answers were read, so nothing is lost.
+            }
+        }
     }
 }

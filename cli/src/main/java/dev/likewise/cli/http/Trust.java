@@ -14,9 +14,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Whose certificates are believed. Safe for all threads. */
+/** Which certificates to trust. Safe for all threads. */
 public final class Trust {
-    /** Those that Java itself believes. */
+    /** The certificates that Java trusts. */
     public static final Trust USUAL = new Trust((SSLSocketFactory) SSLSocketFactory.getDefault());
 
     private final SSLSocketFactory sockets;
@@ -26,7 +26,7 @@ public final class Trust {
     }
 
     /**
-     * Those that are signed by, or are, one of the certificates in a file, and no others.
+     * Trusts only the certificates in a file, and certificates that they signed.
      *
      * @param file certificates in PEM, one after the other
      * @throws IOException if it cannot be read

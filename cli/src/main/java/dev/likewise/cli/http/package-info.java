@@ -1,8 +1,7 @@
 /**
- * A small HTTP/1.1 client: blocking, keep-alive, a connection a caller.
+ * A small blocking HTTP/1.1 client that keeps connections.
  *
- * <p>Not the JDK's client, because a replay shares two cores with the nodes it plays to: with 64 requests in flight that
- * one costs about eight times the processor time of this one for each request. It also takes longer to start than a whole
- * short command.
+ * <p>It is not the JDK's client, because a replay shares two cores with its nodes. With 64 requests in flight, the JDK's client
+ * needs about eight times the processor time for each request. It also starts more slowly than a whole short command runs.
  */
 package dev.likewise.cli.http;

@@ -1,8 +1,8 @@
 package dev.likewise.cli.local;
 
 import dev.likewise.cli.doctor.Finding;
-import dev.likewise.node.DataInspection;
-import dev.likewise.node.DataInspection.Mark;
+import dev.likewise.node.disk.DataInspection;
+import dev.likewise.node.disk.DataInspection.Mark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.cli.log.LogSettings;
 import dev.likewise.cli.log.Logs;
-import dev.likewise.node.NodeConfig;
-import dev.likewise.node.config.LoggingSettings;
+import dev.likewise.node.config.Settings;
 import java.util.Optional;
 
 /** What the nodes in this process say on standard error. Has to be opened before the first of them is there. */
@@ -15,10 +15,10 @@ final class Logging {
 
     /** As a node's settings have it. */
     static Logs of(NodeConfig config) {
-        boolean json = config.get(LoggingSettings.LOG_FORMAT).equals(JSON);
+        boolean json = config.settings().log().format().equals(JSON);
         return Logs.open(new LogSettings(
                 json ? Optional.of(new LogSettings.Source(config.region(), config.name())) : Optional.empty(),
-                config.get(LoggingSettings.LOG_REPEATS_MAX)));
+                config.settings().log().repeatsMax()));
     }
 
     /**
@@ -29,7 +29,7 @@ final class Logging {
         if (System.getProperty(LEVEL) == null) {
             System.setProperty(LEVEL, verbose ? "INFO" : "ERROR");
         }
-        int repeatsMax = LoggingSettings.LOG_REPEATS_MAX.defaults().get().get(0);
+        int repeatsMax = Settings.LogSettings.DEFAULT.repeatsMax();
         return Logs.open(new LogSettings(Optional.empty(), repeatsMax));
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.cli.command.OutputOptions;
 import dev.likewise.cli.log.Logs;
 import dev.likewise.cli.output.Output;
@@ -7,7 +8,6 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.Node;
-import dev.likewise.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.likewise.cli.local;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.node.DiskException;
+import dev.likewise.node.disk.DiskException;
 import java.util.function.Supplier;
 
 /** Work on disks so that whatever is wrong becomes a sentence and an exit code. */

@@ -6,9 +6,9 @@ import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.Disks;
-import dev.likewise.node.Disks.Restorable;
-import dev.likewise.node.Disks.Restored;
+import dev.likewise.node.disk.Restore;
+import dev.likewise.node.disk.Restore.Restorable;
+import dev.likewise.node.disk.Restore.Restored;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,13 +81,13 @@ public final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         Output output = outputOptions.output(shell);
         Path backup = backup();
-        Restorable restorable = OnDisk.call(() -> Disks.restorable(backup, data));
+        Restorable restorable = OnDisk.call(() -> new Restore(backup, data, false).outlook());
         if (confirmation.isDryRun()) {
             say(output, restorable);
             return ExitCode.OK;
         }
         confirmation.require(shell, words(restorable), "yes", "nothing is restored");
-        Restored restored = OnDisk.call(() -> Disks.restore(backup, data, onlyMember));
+        Restored restored = OnDisk.call(() -> new Restore(backup, data, onlyMember).run());
         if (output.isJson()) {
             output.json(json(restored));
         } else {

@@ -8,9 +8,8 @@ import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.node.Disks;
-import dev.likewise.node.Disks.Report;
-import dev.likewise.node.Disks.SetAside;
+import dev.likewise.node.disk.SetAside;
+import dev.likewise.node.disk.SetAside.Report;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,9 +69,9 @@ public final class SalvageCommand implements Callable<Integer> {
         }
         data = data == null ? directory : data;
         if (remove == null) {
-            list(output, OnDisk.call(() -> Disks.setAside(data)));
+            list(output, OnDisk.call(() -> SetAside.all(data)));
         } else {
-            remove(output, OnDisk.call(() -> Disks.removable(data, remove)));
+            remove(output, OnDisk.call(() -> SetAside.removable(data, remove)));
         }
         return ExitCode.OK;
     }
@@ -145,7 +144,7 @@ public final class SalvageCommand implements Callable<Integer> {
             return;
         }
         confirmation.require(shell, words(one), one.incarnation(), "nothing is removed");
-        OnDisk.run(() -> Disks.remove(data, one.incarnation()));
+        OnDisk.run(() -> SetAside.remove(data, one.incarnation()));
         if (output.isJson()) {
             Map<String, Object> json = json(one);
             json.put("removed", true);

@@ -1,6 +1,6 @@
 package dev.likewise.cli.output;
 
-import dev.likewise.cli.json.JsonText;
+import dev.likewise.node.json.JsonText;
 import dev.likewise.cli.shell.Shell;
 import java.util.Map;
 

@@ -2,7 +2,6 @@ package dev.likewise.cli.replay;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.FileTrouble;
 import dev.likewise.crdt.Ids;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,7 +37,7 @@ public final class TraceReader {
             return reader.read(in);
         } catch (IOException e) {
             throw new Failure(
-                    ExitCode.USAGE, "cannot read " + file + " (" + FileTrouble.reason(e) + "): check its name", e);
+                    ExitCode.USAGE, "cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
         }
     }
 

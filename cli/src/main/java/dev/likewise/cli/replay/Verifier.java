@@ -1,9 +1,8 @@
 package dev.likewise.cli.replay;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Counted;
+import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Outage;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.client.Who;
@@ -74,7 +73,7 @@ public final class Verifier {
         try {
             return counts(posts);
         } catch (Unreachable | Refused e) {
-            if (lastTime || !Outage.mayPass(e)) {
+            if (lastTime || !Refused.mayPass(e)) {
                 throw e;
             }
             return List.of();

@@ -1,6 +1,12 @@
 package dev.likewise.cli.shell;
 
-/** A command cannot go on. The message is one sentence for a person and says what to do. */
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Locale;
+
+/** A command cannot go on. The message is one sentence for the user and names a remedy. */
 public class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +21,7 @@ public class Failure extends RuntimeException {
         this(exitCode, message, null);
     }
 
-    /** The user asked for something that cannot be done as asked. */
+    /** The command cannot be done as given. */
     public static Failure usage(String message) {
         return new Failure(ExitCode.USAGE, message);
     }
@@ -26,6 +32,20 @@ public class Failure extends RuntimeException {
 
     public static Failure refused(String message) {
         return new Failure(ExitCode.REFUSED, message);
+    }
+
+    /** Why a file cannot be read or written, in a few words. The exception's own message is often only the file's name. */
+    public static String fileReason(IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return "no such file";
+        }
+        if (e instanceof AccessDeniedException) {
+            return "no permission";
+        }
+        String reason = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+        return reason == null
+                ? e.getClass().getSimpleName()
+                : reason.substring(0, 1).toLowerCase(Locale.ROOT) + reason.substring(1);
     }
 
     /** One of {@link ExitCode}. */

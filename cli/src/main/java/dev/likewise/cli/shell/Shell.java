@@ -1,26 +1,34 @@
 package dev.likewise.cli.shell;
 
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
 
 /**
- * What a command has around it.
+ * The environment of a command.
  *
- * @param out results, and nothing else; the command flushes
- * @param err errors, notes, progress; flushes itself at line ends
+ * @param out for results only; the command flushes it
+ * @param err for errors, notes and progress; flushes itself at line ends
  * @param environment variables
- * @param outIsTerminal whether a person reads {@code out}
- * @param errIsTerminal whether a person reads {@code err}
+ * @param outIsTerminal whether {@code out} is a terminal
+ * @param errIsTerminal whether {@code err} is a terminal
  * @param time for waiting
- * @param prompt asks the person there
- * @param stop tells when to end what has no end of its own
+ * @param prompt asks the user
+ * @param stop tells when to end a command that has no end of its own
  */
 public record Shell(
         PrintWriter out,
@@ -31,7 +39,7 @@ public record Shell(
         Time time,
         Prompt prompt,
         StopSignal stop) {
-    /** With nobody to ask. */
+    /** Without a user to ask. */
     public Shell(
             PrintWriter out,
             PrintWriter err,
@@ -43,27 +51,46 @@ public record Shell(
         this(out, err, environment, outIsTerminal, errIsTerminal, time, Prompt.NOBODY, stop);
     }
 
-    /** The process's own. */
+    /** Asks the user at the terminal. */
+    @FunctionalInterface
+    public interface Prompt {
+        /** There is no user. */
+        Prompt NOBODY = question -> Optional.empty();
+
+        /** The answer; empty if there is no user. */
+        Optional<String> ask(String question);
+    }
+
+    /** Ctrl-C or a termination signal. Safe for all threads. */
+    public interface StopSignal {
+        /** Adds an action for the signal, before the process ends. The last action runs first. */
+        void onStop(Runnable action);
+
+        /** Blocks until the signal. */
+        void await();
+    }
+
+    /** The environment of this process. */
     public static Shell ofProcess() {
         return new Shell(
                 new ResultWriter(new FileOutputStream(FileDescriptor.out)),
                 new PrintWriter(
                         new OutputStreamWriter(new FileOutputStream(FileDescriptor.err), StandardCharsets.UTF_8), true),
                 System.getenv(),
-                Terminals.isTerminal(1),
-                Terminals.isTerminal(2),
+                isTerminal(1),
+                isTerminal(2),
                 Time.SYSTEM,
-                Prompt.ofProcess(),
+                Shell::ask,
                 new ProcessStop());
     }
 
-    /** What this program is called in lines to copy: from here, where the launcher is here. */
+    /** The name of this program in lines to copy: {@code ./likewise} if the launcher is in the current directory. */
     public static String program() {
         Path launcher = Path.of("likewise");
         return Files.isRegularFile(launcher) && Files.isExecutable(launcher) ? "./likewise" : "likewise";
     }
 
-    /** How many cells a line of the terminal has that reads {@code out}; empty if none does, or that is not known. */
+    /** The width of the terminal in characters; empty if {@code out} is none, or the width is unknown. */
     public OptionalInt columns() {
         String columns = environment.getOrDefault("COLUMNS", "").trim();
         return outIsTerminal && columns.matches("[1-9][0-9]{0,4}")
@@ -74,5 +101,115 @@ public record Shell(
     /** Whether the user forbids colour, see no-color.org. */
     public boolean colourIsForbidden() {
         return !environment.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(environment.get("TERM"));
+    }
+
+    private static Optional<String> ask(String question) {
+        Console console = isTerminal(0) ? System.console() : null;
+        return console == null ? Optional.empty() : Optional.ofNullable(console.readLine("%s", question));
+    }
+
+    /** Asks the system about one file descriptor. Java only knows about standard input and output together. */
+    private static boolean isTerminal(int descriptor) {
+        try {
+            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
+            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
+        } catch (IOException | UnsupportedOperationException e) {
+            return isConsoleTerminal();
+        }
+    }
+
+    // From Java 22 on the console is never null, and has the method isTerminal.
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean isConsoleTerminal() {
+        Console console = System.console();
+        if (console == null) {
+            return false;
+        }
+        try {
+            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
+    }
+
+    /** Runs the actions in the JVM's shutdown. The JVM then ends with the signal's exit code. */
+    private static final class ProcessStop implements StopSignal {
+        private final Deque<Runnable> actions = new ArrayDeque<>();
+
+        @Override
+        public synchronized void onStop(Runnable action) {
+            if (actions.isEmpty()) {
+                Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+            }
+            actions.push(action);
+        }
+
+        private void stop() {
+            for (Runnable action = next(); action != null; action = next()) {
+                action.run();
+            }
+        }
+
+        private synchronized Runnable next() {
+            return actions.poll();
+        }
+
+        /** Never returns, because the JVM ends after the actions. */
+        @Override
+        public void await() {
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Writes results in UTF-8, and remembers the error that a {@link PrintWriter} hides. For one thread. */
+    public static final class ResultWriter extends PrintWriter {
+        /** The reader has ended, like {@code head}. This is no error. */
+        private static final String READER_LEFT = "Broken pipe";
+
+        private final Sink sink;
+
+        public ResultWriter(OutputStream out) {
+            this(new Sink(out));
+        }
+
+        private ResultWriter(Sink sink) {
+            super(new OutputStreamWriter(sink, StandardCharsets.UTF_8));
+            this.sink = sink;
+        }
+
+        /** Flushes, and says why results are lost; empty if none are. */
+        public Optional<String> lost() {
+            flush();
+            return Optional.ofNullable(sink.failure)
+                    .map(failure -> String.valueOf(failure.getMessage()))
+                    .filter(why -> !why.equals(READER_LEFT));
+        }
+
+        private static final class Sink extends FilterOutputStream {
+            private IOException failure;
+
+            Sink(OutputStream out) {
+                super(out);
+            }
+
+            @Override
+            public void write(int b) throws IOException {
+                write(new byte[] {(byte) b}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int count) throws IOException {
+                try {
+                    out.write(bytes, from, count);
+                } catch (IOException e) {
+                    failure = failure == null ? e : failure;
+                    throw e;
+                }
+            }
+        }
     }
 }

@@ -3,9 +3,9 @@ package dev.likewise.cli.shell;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Time as commands see it, so that tests need not wait. Safe for all threads. */
+/** Time for commands, so that tests do not wait. Safe for all threads. */
 public interface Time {
-    /** The real one. */
+    /** The system's time. */
     Time SYSTEM = new Time() {
         @Override
         public long nanos() {
@@ -23,9 +23,9 @@ public interface Time {
         }
     };
 
-    /** Nanoseconds since some moment; only differences mean anything. */
+    /** Nanoseconds since an unknown moment. Use only differences. */
     long nanos();
 
-    /** Waits so long, or until the thread is interrupted, which stays set. */
+    /** Waits this long, or until the thread is interrupted. The interrupt stays set. */
     void pause(Duration duration);
 }

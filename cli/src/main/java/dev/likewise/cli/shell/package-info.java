@@ -1,2 +1,2 @@
-/** What is around every command: streams, environment, time, exit codes. */
+/** The environment of every command: streams, variables, time, exit codes. */
 package dev.likewise.cli.shell;

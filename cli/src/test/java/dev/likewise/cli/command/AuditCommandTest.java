@@ -37,7 +37,7 @@ class AuditCommandTest {
         long findings = drift.isEmpty() ? 0 : drift.split("\\},\\{").length;
         long flying = inFlight.isEmpty() ? 0 : 1;
         return "{\"id\":\"k3-1\",\"state\":\"" + state + "\",\"detail\":\"" + (state.equals("failed") ? "no disk" : "")
-                + "\",\"background\":false,\"repair\":false,\"posts\":[],\"started_at\":\"t\",\"finished_at\":null,"
+                + "\",\"background\":false,\"repair\":false,\"posts\":[],\"started_at\":\"2026-01-31T09:30:00.000Z\",\"finished_at\":null,"
                 + "\"progress\":{\"phase\":\"registers\",\"shards_done\":1,\"shards\":4,\"rows\":1234},"
                 + "\"totals\":{\"drift_posts\":" + Math.min(findings, 1) + ",\"drift\":" + findings + ",\"repaired\":"
                 + repaired + ",\"in_flight\":" + flying + ",\"member_rows\":0,\"kinds\":{}},"

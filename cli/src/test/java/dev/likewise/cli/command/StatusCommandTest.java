@@ -6,7 +6,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
-import dev.likewise.cli.json.JsonObject;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

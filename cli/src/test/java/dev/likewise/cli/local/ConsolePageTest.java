@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.cli.json.JsonObject;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.browser.Browser;
 import java.net.URI;
 import java.time.Duration;
@@ -407,7 +407,7 @@ class ConsolePageTest {
             assertThat(CommandRun.of("link", "us", "--cut", "--admin", admin).exitCode())
                     .isZero();
             browser.open(URI.create(admin + "/#tab=health"));
-            browser.awaitTrue("/^LikewiseLinkDown.*Start the peer, or mend the network/s"
+            browser.awaitTrue("/^LikewiseLinkDown.*Start the peer, or repair the network/s"
                     + ".test(document.querySelector('.checks tbody').textContent)");
             browser.click("#tab-replication");
             browser.awaitTrue("document.querySelector('.tab:not([hidden]) tbody tr').textContent.includes('down')");

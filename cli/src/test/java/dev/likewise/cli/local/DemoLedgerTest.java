@@ -2,10 +2,8 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.client.Counted;
+import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.TapAnswer;
-import dev.likewise.cli.json.JsonReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +38,6 @@ class DemoLedgerTest {
                 changed,
                 false,
                 new Counted(1, "1", false, false, Optional.empty()),
-                version,
-                JsonReader.object("{}".getBytes(StandardCharsets.UTF_8)));
+                version);
     }
 }

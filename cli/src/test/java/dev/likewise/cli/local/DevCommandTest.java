@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.cli.json.JsonObject;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.command.StatusCommandTest;
-import dev.likewise.cli.json.JsonObject;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,7 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +84,7 @@ class NodeLogsTest {
                 .contains(" stops\"");
         assertThat(lines.get(lines.size() - 1)).contains(" has stopped\"");
         for (String line : lines) {
-            JsonObject object = JsonReader.object(line.getBytes(StandardCharsets.UTF_8));
+            JsonObject object = JsonObject.read(line.getBytes(StandardCharsets.UTF_8));
             assertThat(object.text("time")).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
             assertThat(object.text("level")).isIn("INFO", "WARN", "ERROR");
             assertThat(object.text("logger")).startsWith("dev.likewise.");

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +36,7 @@ class TokenCommandTest {
     }
 
     private static JsonObject claims(String token) {
-        return JsonReader.object(Base64.getUrlDecoder().decode(token.split("\\.")[1]));
+        return JsonObject.read(Base64.getUrlDecoder().decode(token.split("\\.")[1]));
     }
 
     @Test

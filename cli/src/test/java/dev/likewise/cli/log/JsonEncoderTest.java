@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import dev.likewise.cli.json.JsonObject;
-import dev.likewise.cli.json.JsonReader;
+import dev.likewise.node.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -57,6 +56,6 @@ class JsonEncoderTest {
     }
 
     private static JsonObject object(String line) {
-        return JsonReader.object(line.getBytes(StandardCharsets.UTF_8));
+        return JsonObject.read(line.getBytes(StandardCharsets.UTF_8));
     }
 }

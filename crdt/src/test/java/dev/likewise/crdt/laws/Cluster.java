@@ -1,8 +1,8 @@
 package dev.likewise.crdt.laws;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -29,8 +29,11 @@ public final class Cluster {
     /** How many replicas there are at first. */
     public static final int REPLICAS = 4;
 
-    private static final List<EdgeKey> KEYS =
-            List.of(EdgeKey.like("p", "u"), EdgeKey.like("p", "v"), EdgeKey.like("q", "u"), EdgeKey.like("q", "v"));
+    private static final List<RegisterKey> KEYS = List.of(
+            RegisterKey.like("p", "u"),
+            RegisterKey.like("p", "v"),
+            RegisterKey.like("q", "u"),
+            RegisterKey.like("q", "v"));
     private static final List<Subject> SUBJECTS = List.of(Subject.post("p"), Subject.post("q"));
 
     /** How many keys there are, half of them of one subject, half of another. */
@@ -45,7 +48,7 @@ public final class Cluster {
         TAP,
         /** A late tap came too late. */
         SUPERSEDED,
-        /** Hearing of a remote edge moved the hearer's own column. */
+        /** Hearing of a remote register moved the hearer's own column. */
         CORRECTION,
         /** The sum of a subject's columns was below zero somewhere. */
         BELOW_ZERO,
@@ -92,8 +95,8 @@ public final class Cluster {
         if (isLost(at)) {
             return;
         }
-        EdgeKey tapped = key(key);
-        Edge old = at.edge(tapped);
+        RegisterKey tapped = key(key);
+        Register old = at.register(tapped);
         long before = at.columns(tapped.subject()).raw();
         Stamp stamp = at.stamp(tapped, wall(at), ageMicros);
         if (at.tap(tapped, present, stamp)) {
@@ -108,10 +111,10 @@ public final class Cluster {
     }
 
     void sendEdge(int from, int to, int key) {
-        EdgeKey sent = key(key);
-        Edge edge = replica(from).edge(sent);
-        if (!edge.isNever()) {
-            send(from, to, (hearer, wall) -> hearer.hear(sent, edge, wall));
+        RegisterKey sent = key(key);
+        Register register = replica(from).register(sent);
+        if (!register.isNever()) {
+            send(from, to, (hearer, wall) -> hearer.hear(sent, register, wall));
         }
     }
 
@@ -209,7 +212,7 @@ public final class Cluster {
         }
     }
 
-    /** Everybody learns of the lost, all messages arrive, everybody hears everybody; edges first, for they move columns. */
+    /** Everybody learns of the lost, all messages arrive, everybody hears everybody; registers first, for they move columns. */
     private void rest() {
         for (int i = 0; i < replicas.size(); i++) {
             learn(i);
@@ -267,7 +270,7 @@ public final class Cluster {
         return replicas.get(number % replicas.size());
     }
 
-    private static EdgeKey key(int number) {
+    private static RegisterKey key(int number) {
         return KEYS.get(number % KEY_COUNT);
     }
 }

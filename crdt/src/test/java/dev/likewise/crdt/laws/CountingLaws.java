@@ -1,9 +1,9 @@
 package dev.likewise.crdt.laws;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * that each replica had, and compares.
  */
 final class CountingLaws {
-    private final Map<EdgeKey, NavigableMap<Stamp, Boolean>> written = new TreeMap<>();
+    private final Map<RegisterKey, NavigableMap<Stamp, Boolean>> written = new TreeMap<>();
     private final Map<ReplicaId, Map<Subject, PnVector>> before = new HashMap<>();
     private final Set<ReplicaId> lost = new HashSet<>();
 
@@ -30,7 +30,7 @@ final class CountingLaws {
      *
      * @return how many others of the same key were written at the same time
      */
-    int written(EdgeKey key, Stamp stamp, boolean present) {
+    int written(RegisterKey key, Stamp stamp, boolean present) {
         NavigableMap<Stamp, Boolean> taps = written.computeIfAbsent(key, any -> new TreeMap<>());
         int ties = (int) taps.keySet().stream()
                 .filter(other -> other.time().equals(stamp.time()))
@@ -49,16 +49,16 @@ final class CountingLaws {
     }
 
     /** A tap is seen at once where it was taken, and moves the sum there by what it changed. */
-    void checkTap(ModelReplica at, EdgeKey key, Edge old, boolean present, long rawBefore) {
+    void checkTap(ModelReplica at, RegisterKey key, Register old, boolean present, long rawBefore) {
         int changed = (present ? 1 : 0) - (old.present() ? 1 : 0);
         long moved = at.columns(key.subject()).raw() - rawBefore;
-        require(at.edge(key).present() == present, () -> "a tap is not seen at " + at);
+        require(at.register(key).present() == present, () -> "a tap is not seen at " + at);
         require(moved == changed, () -> "a tap that changed " + changed + " moved the sum by " + moved + " at " + at);
     }
 
     /** What holds at any moment at any replica. */
     void check(ModelReplica replica) {
-        replica.registers().forEach((key, edge) -> checkCredits(key, edge));
+        replica.registers().forEach((key, register) -> checkCredits(key, register));
         Map<Subject, PnVector> columnsBefore = before.computeIfAbsent(replica.id(), any -> new TreeMap<>());
         for (Subject subject : subjects(replica)) {
             PnVector columns = replica.columns(subject);
@@ -68,8 +68,10 @@ final class CountingLaws {
         }
     }
 
-    private static void checkCredits(EdgeKey key, Edge edge) {
-        require(edge.credits().sum() == (edge.present() ? 1 : 0), () -> "credits do not add up: " + key + " " + edge);
+    private static void checkCredits(RegisterKey key, Register register) {
+        require(
+                register.credits().sum() == (register.present() ? 1 : 0),
+                () -> "credits do not add up: " + key + " " + register);
     }
 
     /** The audit law: the own net is the sum of the own credits; so is, derived, that of a retired replica. */
@@ -105,14 +107,14 @@ final class CountingLaws {
     }
 
     /** The last tap wins, but for those that only a lost disk had. */
-    private void checkLastTapWins(ModelReplica at, EdgeKey key, NavigableMap<Stamp, Boolean> taps) {
-        Stamp winner = at.edge(key).stamp();
+    private void checkLastTapWins(ModelReplica at, RegisterKey key, NavigableMap<Stamp, Boolean> taps) {
+        Stamp winner = at.register(key).stamp();
         for (Stamp later : taps.tailMap(winner, false).keySet()) {
             require(lost.contains(later.replica()), () -> "the tap " + later + " of " + key + " did not win: " + at);
         }
-        boolean isKnown = taps.containsKey(winner) || at.edge(key).isNever();
+        boolean isKnown = taps.containsKey(winner) || at.register(key).isNever();
         require(isKnown, () -> "nobody tapped " + key + " at " + winner);
-        require(taps.getOrDefault(winner, false) == at.edge(key).present(), () -> key + " is not as tapped: " + at);
+        require(taps.getOrDefault(winner, false) == at.register(key).present(), () -> key + " is not as tapped: " + at);
     }
 
     private static Set<Subject> subjects(ModelReplica replica) {

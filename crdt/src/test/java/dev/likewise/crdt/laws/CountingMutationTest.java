@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import java.util.List;
@@ -22,43 +22,43 @@ class CountingMutationTest {
     private static final List<Mutation> MUTATIONS = List.of(
             new Mutation("a plain PN counter, without corrections", 100, 3, new Rule() {
                 @Override
-                public int correction(Edge old, Edge replacement, ReplicaId replica) {
+                public int correction(Register old, Register replacement, ReplicaId replica) {
                     boolean isOwnTap = replacement.stamp().replica().equals(replica);
                     return isOwnTap ? Rule.super.correction(old, replacement, replica) : 0;
                 }
             }),
             new Mutation("a count of present edges without credits", 100, 4, new Rule() {
                 @Override
-                public int correction(Edge old, Edge replacement, ReplicaId replica) {
+                public int correction(Register old, Register replacement, ReplicaId replica) {
                     return (replacement.present() ? 1 : 0) - (old.present() ? 1 : 0);
                 }
             }),
             new Mutation("at equal times the register stays", 100, 2, new Rule() {
                 @Override
-                public Edge merge(Edge mine, Edge heard) {
+                public Register merge(Register mine, Register heard) {
                     return heard.stamp().time().compareTo(mine.stamp().time()) > 0 ? heard : mine;
                 }
             }),
             new Mutation("at equal times the remote edge wins", 100, 2, new Rule() {
                 @Override
-                public Edge merge(Edge mine, Edge heard) {
+                public Register merge(Register mine, Register heard) {
                     return heard.stamp().time().compareTo(mine.stamp().time()) >= 0 ? heard : mine;
                 }
             }),
             new Mutation("a tap forgets the credits before it", 100, 4, new Rule() {
                 @Override
-                public Edge tap(Edge old, boolean present, Stamp stamp) {
-                    return new Edge(stamp, present, Credits.of(stamp.replica(), present ? 1 : 0));
+                public Register tap(Register old, boolean present, Stamp stamp) {
+                    return new Register(stamp, present, Credits.of(stamp.replica(), present ? 1 : 0));
                 }
             }),
             new Mutation("a remote edge comes without its credits", 100, 4, new Rule() {
                 @Override
-                public Edge merge(Edge mine, Edge heard) {
-                    Edge merged = Rule.super.merge(mine, heard);
+                public Register merge(Register mine, Register heard) {
+                    Register merged = Rule.super.merge(mine, heard);
                     int credit = merged.present() ? 1 : 0;
                     return merged.equals(mine)
                             ? mine
-                            : new Edge(
+                            : new Register(
                                     merged.stamp(),
                                     merged.present(),
                                     Credits.of(merged.stamp().replica(), credit));
@@ -66,7 +66,7 @@ class CountingMutationTest {
             }),
             new Mutation("a repeated like is not written", 100, 5, new Rule() {
                 @Override
-                public Edge tap(Edge old, boolean present, Stamp stamp) {
+                public Register tap(Register old, boolean present, Stamp stamp) {
                     return old.present() == present ? old : Rule.super.tap(old, present, stamp);
                 }
             }),

@@ -1,12 +1,12 @@
 package dev.likewise.crdt.laws;
 
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.VersionVector;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ class LatticeLawsTest {
     private static final List<LatticeLaws<?>> MERGEABLE = List.of(
             new LatticeLaws<>("HybridTimestamp", Values.TIME, HybridTimestamp::max, (a, b) -> a.packed() >= b.packed()),
             new LatticeLaws<>(
-                    "Edge", Values.EDGE, Edge::merge, (a, b) -> !b.stamp().isAfter(a.stamp())),
+                    "Edge", Values.EDGE, Register::merge, (a, b) -> !b.stamp().isAfter(a.stamp())),
             new LatticeLaws<>("PnCounter", Values.COLUMN, PnCounter::merge, PnCounter::covers),
             new LatticeLaws<>("PnVector", Values.VECTOR, PnVector::merge, LatticeLawsTest::covers),
             new LatticeLaws<>("VersionVector", Values.VERSION_VECTOR, VersionVector::merge, LatticeLawsTest::covers),

@@ -1,11 +1,11 @@
 package dev.likewise.crdt.laws;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -26,7 +26,7 @@ public final class ModelReplica {
     private final ReplicaId id;
     private final Rule rule;
     private final HybridClock clock = new HybridClock(MAX_DRIFT_MICROS, HybridTimestamp.ZERO);
-    private final SortedMap<EdgeKey, Edge> registers = new TreeMap<>();
+    private final SortedMap<RegisterKey, Register> registers = new TreeMap<>();
     private final SortedMap<Subject, PnVector> columns = new TreeMap<>();
     private final SortedSet<ReplicaId> retired = new TreeSet<>();
 
@@ -55,11 +55,11 @@ public final class ModelReplica {
      *
      * @param ageMicros how long ago the finger tapped; 0 for now
      */
-    public Stamp stamp(EdgeKey key, long wallMicros, long ageMicros) {
+    public Stamp stamp(RegisterKey key, long wallMicros, long ageMicros) {
         HybridTimestamp now = clock.now(wallMicros);
         HybridTimestamp time = ageMicros > 0
                 ? HybridTimestamp.max(now.minusMicros(ageMicros), HybridTimestamp.ZERO.next())
-                : HybridTimestamp.max(now, edge(key).stamp().time().next());
+                : HybridTimestamp.max(now, register(key).stamp().time().next());
         return new Stamp(time, id);
     }
 
@@ -68,8 +68,8 @@ public final class ModelReplica {
      *
      * @return whether it was written; a late one may be superseded
      */
-    public boolean tap(EdgeKey key, boolean present, Stamp stamp) {
-        Edge old = edge(key);
+    public boolean tap(RegisterKey key, boolean present, Stamp stamp) {
+        Register old = register(key);
         if (!stamp.isAfter(old.stamp())) {
             return false;
         }
@@ -78,21 +78,21 @@ public final class ModelReplica {
     }
 
     /** A tap that happens now. */
-    public void tap(EdgeKey key, boolean present, long wallMicros) {
+    public void tap(RegisterKey key, boolean present, long wallMicros) {
         tap(key, present, stamp(key, wallMicros, 0));
     }
 
     /** Hears a register of another replica. */
-    public void hear(EdgeKey key, Edge heard, long wallMicros) {
+    public void hear(RegisterKey key, Register heard, long wallMicros) {
         clock.observe(heard.stamp().time(), wallMicros);
-        Edge old = edge(key);
-        Edge merged = rule.merge(old, heard);
+        Register old = register(key);
+        Register merged = rule.merge(old, heard);
         if (!merged.equals(old)) {
             replace(key, old, merged);
         }
     }
 
-    /** Hears columns; nobody tells a replica its own, and those of the retired are what the edges say. */
+    /** Hears columns; nobody tells a replica its own, and those of the retired are what the registers say. */
     public void hear(Subject subject, PnVector heard) {
         heard.forEach((replica, column) -> {
             if (!replica.equals(id) && !derives(replica)) {
@@ -104,7 +104,7 @@ public final class ModelReplica {
 
     /** Hears all that another replica has. */
     public void hearAll(ModelReplica other, long wallMicros) {
-        other.registers.forEach((key, edge) -> hear(key, edge, wallMicros));
+        other.registers.forEach((key, register) -> hear(key, register, wallMicros));
         other.columns.forEach(this::hear);
     }
 
@@ -112,11 +112,12 @@ public final class ModelReplica {
     public void retire(ReplicaId gone) {
         if (retired.add(gone) && derives(gone)) {
             columns.replaceAll((subject, vector) -> vector.with(gone, PnCounter.ZERO));
-            registers.forEach((key, edge) -> derive(key.subject(), gone, rule.correction(Edge.NEVER, edge, gone)));
+            registers.forEach(
+                    (key, register) -> derive(key.subject(), gone, rule.correction(Register.NEVER, register, gone)));
         }
     }
 
-    private void replace(EdgeKey key, Edge old, Edge replacement) {
+    private void replace(RegisterKey key, Register old, Register replacement) {
         registers.put(key, replacement);
         Subject subject = key.subject();
         int d = rule.correction(old, replacement, id);
@@ -144,16 +145,16 @@ public final class ModelReplica {
         return id;
     }
 
-    /** One register, {@link Edge#NEVER} if there is none. */
-    public Edge edge(EdgeKey key) {
-        return registers.getOrDefault(key, Edge.NEVER);
+    /** One register, {@link Register#NEVER} if there is none. */
+    public Register register(RegisterKey key) {
+        return registers.getOrDefault(key, Register.NEVER);
     }
 
     public PnVector columns(Subject subject) {
         return columns.getOrDefault(subject, PnVector.EMPTY);
     }
 
-    public SortedMap<EdgeKey, Edge> registers() {
+    public SortedMap<RegisterKey, Register> registers() {
         return Collections.unmodifiableSortedMap(registers);
     }
 

@@ -1,8 +1,8 @@
 package dev.likewise.crdt.laws;
 
 import dev.likewise.crdt.CountingRule;
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 
@@ -12,18 +12,18 @@ public interface Rule {
     Rule REAL = new Rule() {};
 
     /** See {@link CountingRule#tap}. */
-    default Edge tap(Edge old, boolean present, Stamp stamp) {
+    default Register tap(Register old, boolean present, Stamp stamp) {
         return CountingRule.tap(old, present, stamp);
     }
 
     /** See {@link CountingRule#correction}. */
-    default int correction(Edge old, Edge replacement, ReplicaId replica) {
+    default int correction(Register old, Register replacement, ReplicaId replica) {
         return CountingRule.correction(old, replacement, replica);
     }
 
-    /** See {@link Edge#merge}. */
-    default Edge merge(Edge mine, Edge heard) {
-        return Edge.merge(mine, heard);
+    /** See {@link Register#merge}. */
+    default Register merge(Register mine, Register heard) {
+        return Register.merge(mine, heard);
     }
 
     /** See {@link PnCounter#merge}. */
@@ -31,7 +31,7 @@ public interface Rule {
         return PnCounter.merge(mine, heard);
     }
 
-    /** Whether the column of a retired replica is what the edges say. */
+    /** Whether the column of a retired replica is what the registers say. */
     default boolean derivesRetired() {
         return true;
     }

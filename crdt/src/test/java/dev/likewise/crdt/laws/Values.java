@@ -1,14 +1,14 @@
 package dev.likewise.crdt.laws;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -41,8 +41,8 @@ public final class Values {
     public static final Gen<String> ID = Gen.oneOf(
             List.of(Gen.of(List.of("p", "q", "post-1", "ünï", "👍", "\uffee")), Values::anyId, Values::longId));
 
-    public static final Gen<EdgeKey> EDGE_KEY = random ->
-            new EdgeKey(new Subject(random.coin() ? 1 : random.between(1, 255), ID.draw(random)), ID.draw(random));
+    public static final Gen<RegisterKey> EDGE_KEY = random ->
+            new RegisterKey(new Subject(random.coin() ? 1 : random.between(1, 255), ID.draw(random)), ID.draw(random));
 
     public static final Gen<HybridTimestamp> TIME =
             Gen.oneOf(List.of(random -> new HybridTimestamp(random.below(4)), NATURAL.map(HybridTimestamp::new)));
@@ -59,8 +59,8 @@ public final class Values {
         return credits;
     };
 
-    /** Edges; two with the same stamp are the same, as every write has a stamp of its own. */
-    public static final Gen<Edge> EDGE = STAMP.map(Values::edgeOf);
+    /** Registers; two with the same stamp are the same, as every write has a stamp of its own. */
+    public static final Gen<Register> EDGE = STAMP.map(Values::edgeOf);
 
     public static final Gen<PnCounter> COLUMN = random -> new PnCounter(NATURAL.draw(random), NATURAL.draw(random));
 
@@ -124,10 +124,11 @@ public final class Values {
         };
     }
 
-    private static Edge edgeOf(Stamp stamp) {
+    private static Register edgeOf(Stamp stamp) {
         Seeded random = new Seeded(31 * stamp.time().packed() + stamp.hashCode());
         boolean present = random.coin();
         Credits credits = CREDITS.draw(random);
-        return new Edge(stamp, present, credits.plus(REPLICA.draw(random), (int) ((present ? 1 : 0) - credits.sum())));
+        return new Register(
+                stamp, present, credits.plus(REPLICA.draw(random), (int) ((present ? 1 : 0) - credits.sum())));
     }
 }

@@ -6,23 +6,23 @@ import java.util.Optional;
 
 /** Audits of this node's store: columns against credits, members' lists against registers. Safe for all threads; never blocks. */
 public interface Audits {
-    /** The most posts that an audit may be limited to. */
+    /** How many posts one audit can name. */
     int POSTS_MAX = 1_000;
 
-    /** Begins an audit, unless another one that was asked for is not over yet; a background one makes way. */
+    /** Begins an audit, unless a requested one still runs. A background audit stops for a requested one. */
     Started start(Request request);
 
-    /** What an audit has found so far, or found; empty if there never was one of that id, or it is forgotten. */
+    /** The report of an audit; empty if the id is unknown or the report was dropped. */
     Optional<AuditReport> find(String id);
 
-    /** What is known of the whole store. */
+    /** The state of the whole store. */
     Summary summary();
 
     /**
-     * What is to be audited.
+     * What to audit.
      *
-     * @param posts which posts, at most {@link #POSTS_MAX}; empty for everything
-     * @param repair whether to put right what this node may put right
+     * @param posts at most {@link #POSTS_MAX}; empty for everything
+     * @param repair whether to repair what this node may repair
      */
     record Request(List<String> posts, boolean repair) {
         public Request {
@@ -31,20 +31,20 @@ public interface Audits {
     }
 
     /**
-     * The audit that was begun, or the one that is under way.
+     * The audit that runs now.
      *
-     * @param fresh whether it was begun now
-     * @param id of {@link #find}
+     * @param fresh whether this request began it
+     * @param id for {@link #find}
      */
     record Started(boolean fresh, String id) {}
 
     /**
-     * The store as all audits together have found it.
+     * What all audits together know about the store.
      *
-     * @param driftPosts posts in which something was wrong when last looked at, and was not put right
-     * @param checkedAt up to when everything was looked at; empty if some of it never was since the node started
-     * @param running whether an audit is under way
-     * @param last the id of the last one that was begun
+     * @param driftPosts posts with an error that was not repaired
+     * @param checkedAt everything was audited at this time or later; empty if some part was never audited since the node started
+     * @param running whether an audit runs
+     * @param last id of the audit that began last; its path in JSON
      */
     record Summary(long driftPosts, Optional<Instant> checkedAt, boolean running, Optional<String> last) {}
 }

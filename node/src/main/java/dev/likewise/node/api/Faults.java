@@ -3,30 +3,51 @@ package dev.likewise.node.api;
 import java.util.List;
 import java.util.Map;
 
-/** Faults put on this node on purpose; only there in development and chaos modes. Safe for all threads. */
+/** Faults that are injected into this node, in development and chaos modes only. Safe for all threads. */
 public interface Faults {
     /**
-     * Puts a fault on the link to a peer, in place of the one before in that direction.
+     * Puts a fault on the link to a peer. It replaces the earlier fault in that direction.
      *
-     * @param peer a replica id, {@code region/node}, a node name or a region, if it names exactly one known peer
-     * @throws IllegalArgumentException if it names none or several
+     * @param peer a replica id, {@code region/node}, a node name or a region
+     * @throws IllegalArgumentException if this is not the name of exactly one peer
      */
     void putLinkFault(String peer, LinkFault fault);
 
-    /** Takes all faults off a link. */
+    /** Removes all faults from a link. */
     void healLink(String peer);
 
-    /** The faults in force, by replica id or {@code region/node}. */
+    /** The active faults, by replica id or {@code region/node}. */
     Map<String, List<LinkFault>> linkFaults();
 
-    /** Shifts this node's wall clock by so much from the true one; 0 sets it right. */
+    /** Moves this node's wall clock away from the true time; 0 corrects it. */
     void setClockOffsetMillis(long offset);
 
     long clockOffsetMillis();
 
-    /** Puts a fault on this node's disk, in the place of the one before. */
+    /** Puts a fault on this node's disk. It replaces the earlier one. */
     void putDiskFault(DiskFault fault);
 
-    /** The fault in force, {@link DiskFault#NONE} for none. */
+    /** The active fault, or {@link DiskFault#NONE}. */
     DiskFault diskFault();
+
+    /**
+     * A fault on writes to a node's disk; reads work normally.
+     *
+     * @param fsyncDelayMillis added to each sync, from 0 to {@link #DELAY_MILLIS_MAX}
+     * @param fail whether every write and every sync fails, as on a broken disk that is not full
+     */
+    record DiskFault(long fsyncDelayMillis, boolean fail) {
+        /** A working disk. */
+        public static final DiskFault NONE = new DiskFault(0, false);
+
+        /** With a longer delay, a stopping node would give up waiting for its last sync. */
+        public static final long DELAY_MILLIS_MAX = 5_000;
+
+        public DiskFault {
+            if (fsyncDelayMillis < 0 || fsyncDelayMillis > DELAY_MILLIS_MAX) {
+                throw new IllegalArgumentException(
+                        "fsync_delay_ms: " + fsyncDelayMillis + " (expected: 0 to " + DELAY_MILLIS_MAX + ")");
+            }
+        }
+    }
 }

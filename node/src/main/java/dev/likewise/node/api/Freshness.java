@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * How fresh what this node shows is.
+ * The age of this node's data.
  *
- * @param asOf every region's acknowledged taps up to this are included, as far as this node knows
- * @param behind regions that were not heard of for 5 s, sorted
- * @param lagMillis for each other region, how long ago the newest moment is up to which its taps are included
+ * @param asOf every region's acknowledged taps before this time are included, as far as this node knows
+ * @param behind regions that this node heard nothing from for 5 s
+ * @param lagMillis age of the data of each other region
  */
 public record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> lagMillis) {}

@@ -1,15 +1,15 @@
 package dev.likewise.node.api;
 
 /**
- * A fault put on a link on purpose, in development and chaos modes.
+ * A fault that is injected into a link, in development and chaos modes.
  *
- * @param direction {@code in}, {@code out} or {@code both}, seen from this node
- * @param cut whether nothing passes
- * @param delayMillis added to each frame, at least 0
- * @param jitterMillis up to this much more, at random; order is kept
- * @param loss the share of frames that are dropped, 0 to 1
- * @param bytesPerSecond a bound on the rate, 0 for none
- * @param forMillis after which it heals by itself, 0 for never
+ * @param direction seen from this node
+ * @param cut whether all frames are lost
+ * @param delayMillis added to each frame
+ * @param jitterMillis largest random delay on top; frames keep their order
+ * @param loss the share of frames that is dropped, 0 to 1
+ * @param bytesPerSecond limit of the rate; 0 for none
+ * @param forMillis the fault ends after this time; 0 for never
  */
 public record LinkFault(
         Direction direction,
@@ -19,7 +19,7 @@ public record LinkFault(
         double loss,
         long bytesPerSecond,
         long forMillis) {
-    /** Which way a fault works. */
+    /** The direction of the affected frames. */
     public enum Direction {
         IN,
         OUT,

@@ -1,39 +1,42 @@
 package dev.likewise.node.api;
 
-import dev.likewise.replication.replica.TapResult;
-import java.util.Optional;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.LostTaps;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.concurrent.Executor;
 
-/** A tap on its way: the context of an {@code Input.Tap}. Either {@link #complete} or {@link #fail} is called, once, on its
- * executor. */
-public interface PendingTap {
-    /** Where the answer is wanted, an event loop; answers for one executor are handed over together. */
-    Executor executor();
+/** A tap that waits for its answer. The node calls either {@link #complete} or {@link #fail}, once, on the tap's executor. */
+public abstract class PendingTap extends Input.Tap {
+    private final TapRequest request;
 
-    /** The tap is durable (or was superseded or refused by the clock, with nothing written). */
-    void complete(TapResult result);
-
-    /**
-     * What is to be kept of the answer, in the same write as the tap; empty for nothing. Called on the writer's thread before
-     * that write, at most once, and never for a tap that the clock refused; decides nothing.
-     */
-    default Optional<Receipt> receipt(TapResult result) {
-        return Optional.empty();
+    protected PendingTap(TapRequest request) {
+        super(
+                request.key(),
+                request.like(),
+                request.lastTap() == null
+                        ? HybridTimestamp.ZERO
+                        : request.lastTap().time(),
+                request.age().micros());
+        this.request = request;
     }
 
-    /**
-     * Up to which moment it is known how old the tap is, as {@link System#nanoTime} has it. Where the process stood still after
-     * that, nobody can say when the finger tapped, and the tap fails instead of being taken as one of now.
-     */
-    default long agedUntil() {
-        return System.nanoTime();
+    /** A tap that an earlier replica of this node took and then lost. */
+    protected PendingTap(LostTaps.Tap lost) {
+        super(lost);
+        this.request = TapRequest.plain(lost.key(), lost.present(), TapRequest.Age.now());
     }
 
-    /** When the node has read the tap from its connection, as {@link System#nanoTime} has it. */
-    default long readAt() {
-        return System.nanoTime();
+    public final TapRequest request() {
+        return request;
     }
 
-    /** The tap may or may not be durable: the store failed under it, or the node stops. The client is to try again. */
-    void fail(String reason);
+    /** The event loop that sends the answer. The node hands over all answers for one executor together. */
+    public abstract Executor executor();
+
+    /** The result is durable. */
+    public abstract void complete(TapResult result);
+
+    /** The tap may or may not be durable: the store failed, or the node stops. The client should try again. */
+    public abstract void fail(String reason);
 }

@@ -1,53 +1,77 @@
 package dev.likewise.node.api;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads counts and registers, and tells when counts change. Safe for all threads; may block for a disk read, so event loops call it through the read
- * executor unless {@link #publishedColumns} has the answer.
+ * Reads counts and registers, and reports changes of counts. Safe for all threads. Methods may read the disk, so event loops call
+ * them on the read pool, unless {@link #publishedColumns} has the answer.
  */
 public interface Reads {
     /**
-     * The columns of a subject, summed over its shards; counts are of durable taps. Columns of other replicas may be ahead
-     * of the registers, as the count lane brings them before the taps that they count.
+     * The columns of a subject, summed over its shards. Counts cover durable taps only. Columns of other replicas may be ahead of
+     * the registers, because the count lane delivers them before the taps.
      *
-     * @return {@link PnVector#EMPTY} if nothing was ever counted
+     * @return {@link PnVector#EMPTY} if there was never a count
      */
     PnVector columns(Subject subject);
 
-    /** As {@link #columns}, but from memory only: {@code null} where it is not there. Never blocks. */
+    /** The same from memory only; {@code null} if memory does not have it. Never blocks. */
     PnVector publishedColumns(Subject subject);
 
-    /** Says who is told from now on when counts may have changed, by taps or by other replicas. */
+    /** Sets who is told when counts change, by taps or by other replicas. */
     void watch(CountWatch watch);
 
-    /** The registers of some keys, in the order of the keys; may run a few milliseconds ahead of durability. */
-    List<Register> registers(List<EdgeKey> keys);
+    /** The registers of some keys, in the same order. They may be a few milliseconds ahead of durability. */
+    List<StoredRegister> registers(List<RegisterKey> keys);
 
-    /** As {@link #registers}, but never blocks: {@code null} in the place of one that may be on the disk only. */
-    List<Register> registersInMemory(List<EdgeKey> keys);
+    /** The same without blocking: {@code null} stands for a register that may be on disk only. */
+    List<StoredRegister> registersInMemory(List<RegisterKey> keys);
 
     /**
-     * Members of a subject in the order of ids, over all its shards; as {@link #registers}, they may run ahead of
-     * durability, and as members arrive behind counts, they may lag behind those.
+     * Members of a subject by id, over all its shards. They may be ahead of durability, and behind the counts, because counts
+     * arrive first.
      *
-     * @param after the id before the first one wanted, "" to begin
+     * @param after the last id of the page before; "" for the first page
      * @param max how many at most, from 1 to 1,001
      */
     List<PresentMember> members(Subject subject, String after, int max);
 
     /**
-     * What a user likes, newest first; as {@link #members}.
+     * The likes of a user, newest first; as fresh as {@link #members}.
      *
-     * @param after the row before the first one wanted, of the same user; empty to begin
+     * @param after the last row of the page before; empty for the first page
      * @param max how many at most, from 1 to 1,001
      */
     List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max);
+
+    /** Is told that a displayed value may have changed. Runs on the sync stage, so it must not block. */
+    interface CountWatch {
+        /** Ignores all changes. */
+        CountWatch NONE = new CountWatch() {
+            @Override
+            public void changed(Subject subject) {}
+
+            @Override
+            public void changed(RegisterKey key, boolean present) {}
+
+            @Override
+            public void changedAll() {}
+        };
+
+        /** The count of a subject may have changed. A read after this call sees the change. */
+        void changed(Subject subject);
+
+        /** A like, or another choice of a user, was made or taken back. Called before {@link #changed(Subject)}. */
+        void changed(RegisterKey key, boolean present);
+
+        /** The count of any subject may have changed. */
+        void changedAll();
+    }
 }

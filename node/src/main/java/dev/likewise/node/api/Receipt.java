@@ -1,32 +1,37 @@
 package dev.likewise.node.api;
 
-import dev.likewise.crdt.Stamp;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import java.util.Optional;
 
 /**
- * What a tap with an idempotency key was answered, to be said again when it comes again. Written with the tap, in one write.
+ * The answer to a tap with an idempotency key. The node writes it in the same commit as the tap, and gives the same answer when
+ * the tap comes again.
  *
- * @param user whose key it is; each user has keys of their own
- * @param key the key
- * @param fingerprint of the request, so that another one under the same key is told from it
- * @param kind what was answered
- * @param liked whether the user likes the post after it
- * @param version of the register that stood after it; {@link Stamp#NEVER} where there was none
- * @param count the post's count after it, 0 or more; {@link #COUNT_UNKNOWN} where its shard did not know it
+ * @param user the owner of the key; two users may have equal keys
+ * @param fingerprint {@link TapRequest#fingerprint} of the tap
  */
-public record Receipt(
-        String user, ReceiptKey key, long fingerprint, Kind kind, boolean liked, Stamp version, long count) {
-    /** The post is spread over several shards, and a receipt is written by one. */
-    public static final long COUNT_UNKNOWN = -1;
+public record Receipt(String user, ReceiptKey key, long fingerprint, TapOutcome outcome) {
+    /** The receipt of a tap; empty if the tap has no idempotency key. */
+    public static Optional<Receipt> of(TapRequest tap, TapOutcome outcome) {
+        return tap.receiptKey().map(key -> new Receipt(tap.user(), key, tap.fingerprint(), outcome));
+    }
 
-    /** What a tap can have been answered. */
-    public enum Kind {
-        /** It changed the like. */
-        CHANGED,
-        /** The like was so already. */
-        UNCHANGED,
-        /** It came late, and something newer stood. */
-        SUPERSEDED,
-        /** A strict unlike of what was not liked; nothing was written but this. */
-        NOT_LIKED
+    /**
+     * The receipt of a tap that a replica took; empty if the tap has no idempotency key, or may be tried again because the clock
+     * refused it.
+     *
+     * @param spread whether the post is in several shards
+     */
+    public static Optional<Receipt> of(TapRequest tap, TapResult result, boolean spread) {
+        if (tap.receiptKey().isEmpty() || result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+            return Optional.empty();
+        }
+        TapOutcome outcome = TapOutcome.of(tap, result, result.columns());
+        return of(
+                tap,
+                spread && outcome.kind() != TapOutcome.Kind.NOT_LIKED
+                        ? new TapOutcome(
+                                outcome.kind(), outcome.liked(), outcome.version(), TapOutcome.COUNT_UNKNOWN)
+                        : outcome);
     }
 }

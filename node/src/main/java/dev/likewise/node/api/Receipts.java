@@ -3,21 +3,21 @@ package dev.likewise.node.api;
 import java.util.Optional;
 
 /**
- * What taps with idempotency keys were answered by this node; those of other nodes are never here, nor is anything that was
- * heard from them. Kept for at least the setting {@code receipt-ttl}. Safe for all threads; both methods may block for the disk.
+ * The receipts of this node. They stay here: no other node gets them. Each is kept for at least the setting {@code receipt-ttl}.
+ * Safe for all threads; both methods may block for the disk.
  */
 public interface Receipts {
     /**
-     * The receipt of a key; durable, if no tap with this key is under way.
+     * Finds a receipt. It is durable unless a tap with this key is under way.
      *
-     * @throws dev.likewise.replication.port.StoreException if that cannot be told at the moment
+     * @throws dev.likewise.replication.store.StoreException if the store cannot tell
      */
     Optional<Receipt> find(String user, ReceiptKey key);
 
     /**
-     * Keeps a receipt without a tap, durably on return.
+     * Writes a receipt without a tap; durable on return.
      *
-     * @throws dev.likewise.replication.port.StoreException if it may not be durable
+     * @throws dev.likewise.replication.store.StoreException if it may not be durable
      */
     void save(Receipt receipt);
 }

@@ -1,22 +1,20 @@
 package dev.likewise.node.api;
 
-import dev.likewise.replication.replica.Input;
 import java.util.Optional;
 
 /** Takes taps. Never blocks; safe for all threads. */
 public interface Taps {
     /**
-     * Hands a tap to the writer of its shard.
+     * Gives a tap to the writer of its shard.
      *
-     * @param tap its context is a {@link PendingTap}
-     * @return {@link Accepted#TAKEN} if the pending tap will be called back; else it never will be, and nothing happened
+     * @return {@link Accepted#TAKEN} if the node will answer the tap; otherwise nothing happened and no answer comes
      */
-    Accepted submit(Input.Tap tap);
+    Accepted submit(PendingTap tap);
 
-    /** Whether so many taps wait that whoever brings many at once should come later: a mailbox is more than half full. */
+    /** Whether a mailbox is more than half full. Clients with many taps should come later then. */
     boolean isBusy();
 
-    /** Why this node takes no taps at the moment, in a sentence; empty if it does. */
+    /** Why this node takes no taps now, in a sentence; empty if it takes them. */
     Optional<String> refusal();
 
     /** Whether a tap was taken. */

@@ -1,9 +1,9 @@
 package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Progress;
 import dev.likewise.node.api.AuditReport.State;
@@ -92,7 +92,7 @@ final class AuditBook {
     /** Something is or was wrong. */
     synchronized void drift(AuditFinding finding) {
         findings.merge(finding.kind(), 1L, Long::sum);
-        finding.subject().ifPresent(this::countPost);
+        finding.post().ifPresent(this::countPost);
         if (finding.repaired()) {
             repaired++;
         }
@@ -133,17 +133,18 @@ final class AuditBook {
     synchronized AuditReport report() {
         return new AuditReport(
                 id,
-                request,
-                background,
                 state,
                 detail,
+                background,
+                request.repair(),
+                request.posts(),
                 startedAt,
                 finishedAt,
                 new Progress(phase, shardsDone, shardsAll, rows),
+                Totals.of(posts.size() + postsBeyond, findings, repaired, inFlightAll, memberRows),
                 shards.stream()
                         .sorted(Comparator.comparingInt(AuditedShard::shard))
                         .toList(),
-                new Totals(posts.size() + postsBeyond, findings, repaired, inFlightAll, memberRows),
                 drift,
                 inFlight);
     }

@@ -2,9 +2,9 @@ package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
+import dev.likewise.replication.store.StoreException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,7 @@ final class AuditRun {
     private final Pacer pacer;
     private final LongSupplier nanos;
     private final boolean repair;
-    private final Rest rest;
+    private final Quiescence rest;
     private final StandingStill before;
     private final Unrepaired unrepaired;
     private final Suspects suspects = new Suspects();
@@ -50,7 +50,7 @@ final class AuditRun {
         this.pacer = pacer;
         this.nanos = nanos;
         this.repair = book.request().repair();
-        this.rest = new Rest(node, peers);
+        this.rest = new Quiescence(node, peers);
         this.before = before;
         this.unrepaired = new Unrepaired(node.placement().shards());
         this.measuring = new Measuring(node, pacer);
@@ -138,7 +138,7 @@ final class AuditRun {
             pacer.pause(SETTLE_PAUSE_MILLIS);
             for (Suspect suspect : open) {
                 Measured last = suspect.measured();
-                VersionVector now = node.store().shard(suspect.shard).state().applied();
+                VersionVector now = node.store().get().shard(suspect.shard).state().applied();
                 if (!last.quiet() || !now.equals(last.state().applied())) {
                     suspect.measureAgain(measuring.measure(suspect.shard, suspect.subject));
                 }

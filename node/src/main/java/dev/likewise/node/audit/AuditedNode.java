@@ -3,21 +3,28 @@ package dev.likewise.node.audit;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.replication.port.NodeStore;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.store.NodeStore;
+import java.util.function.Supplier;
 
-/** What audits need of the node. Safe for all threads; nothing of it blocks. */
-public interface AuditedNode {
-    ReplicaId self();
+/**
+ * The parts of a node that audits use. All are safe for all threads and do not block.
+ *
+ * @param self its replica
+ * @param placement the shards of all keys
+ * @param store the current store; after a disk failure another store replaces it and the old one is closed
+ * @param members all replicas that the node knows
+ * @param repairs takes repairs for the replica of a shard
+ */
+public record AuditedNode(
+        ReplicaId self,
+        ShardPlacement placement,
+        Supplier<NodeStore> store,
+        Supplier<MemberTable> members,
+        Repairs repairs) {
 
-    ShardPlacement placement();
-
-    /** The store as it is now; after a failure of the disk it is another one, and the old one is closed. */
-    NodeStore store();
-
-    /** All replicas this node has heard of. */
-    MemberTable members();
-
-    /** Puts a repair into a shard's mailbox. */
-    void deliver(int shard, Input repair);
+    /** Takes repairs. */
+    public interface Repairs {
+        void deliver(int shard, Input repair);
+    }
 }

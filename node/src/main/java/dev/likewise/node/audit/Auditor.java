@@ -4,8 +4,10 @@ import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.State;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.log.Unforeseen;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.config.Settings.AuditSettings;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.security.SafeLog;
+import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -48,7 +50,7 @@ public final class Auditor implements Audits, AutoCloseable {
     private boolean stopping;
 
     /** One audit with the way to end it. */
-    private record Job(AuditBook book, Scope scope, Halt halt) {}
+    private record Job(AuditBook book, Scope scope, Cancellation halt) {}
 
     /**
      * An auditor that does nothing yet.
@@ -107,7 +109,7 @@ public final class Auditor implements Audits, AutoCloseable {
                 background,
                 clock.instant(),
                 scope.shards().size());
-        Job job = new Job(book, scope, new Halt());
+        Job job = new Job(book, scope, new Cancellation());
         jobs.put(book.id(), job);
         Iterator<Job> oldest = jobs.values().iterator();
         while (jobs.size() > KEPT) {
@@ -173,7 +175,7 @@ public final class Auditor implements Audits, AutoCloseable {
             // What a store that was closed throws: the node stops, or the disk has failed and is opened again.
             end(job, State.FAILED, "the store was closed meanwhile (" + e.getMessage() + "): audit again");
         } catch (RuntimeException e) {
-            Unforeseen.error(LOG, "A bug in an audit", e);
+            SafeLog.error(LOG, "A bug in an audit", e);
             end(job, State.FAILED, "a bug; the node's log has more");
         }
     }
@@ -212,18 +214,18 @@ public final class Auditor implements Audits, AutoCloseable {
 
     private static void log(AuditReport report) {
         Totals totals = report.totals();
-        if (totals.all() > totals.repaired()) {
+        if (totals.drift() > totals.repaired()) {
             LOG.warn(
                     "Audit {}: {} findings in {} posts, {} repaired; see /v1/admin/audits/{}",
                     report.id(),
-                    totals.all(),
+                    totals.drift(),
                     totals.driftPosts(),
                     totals.repaired(),
                     report.id());
         } else if (report.state() == State.FAILED) {
             LOG.warn("Audit {} failed: {}", report.id(), report.detail());
-        } else if (totals.all() > 0) {
-            LOG.info("Audit {}: {} findings, all repaired", report.id(), totals.all());
+        } else if (totals.drift() > 0) {
+            LOG.info("Audit {}: {} findings, all repaired", report.id(), totals.drift());
         } else if (!report.background()) {
             LOG.info("Audit {}: {}", report.id(), report.state() == State.DONE ? "clean" : report.detail());
         }

@@ -52,7 +52,7 @@ final class ColumnRepair {
         for (Suspect suspect : some) {
             long measuredAt = suspect.measured().state().applied().seq(node.self());
             missing(suspect)
-                    .ifPresent(missing -> node.deliver(shard, new Input.Repair(suspect.subject, missing, measuredAt)));
+                    .ifPresent(missing -> node.repairs().deliver(shard, new Input.Repair(suspect.subject, missing, measuredAt)));
             latest = Math.max(latest, measuredAt);
         }
         awaitRecordAfter(shard, latest);
@@ -72,7 +72,7 @@ final class ColumnRepair {
     /** A repair writes a record. */
     private void awaitRecordAfter(int shard, long seq) {
         long start = nanos.getAsLong();
-        while (node.store().shard(shard).state().applied().seq(node.self()) <= seq
+        while (node.store().get().shard(shard).state().applied().seq(node.self()) <= seq
                 && nanos.getAsLong() - start < REPAIR_NANOS) {
             pacer.pause(LOOK_MILLIS);
         }

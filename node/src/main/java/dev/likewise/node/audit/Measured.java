@@ -1,6 +1,6 @@
 package dev.likewise.node.audit;
 
-import dev.likewise.replication.port.ShardState;
+import dev.likewise.replication.store.ShardState;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,10 +3,10 @@ package dev.likewise.node.audit;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardMoment.KeyedRegister;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
 import java.util.List;
 
 /** Measures single subjects, each at a moment of its own. For one thread. */
@@ -30,7 +30,7 @@ final class Measuring {
 
     /** Pins a shard as it is now. */
     Pinned pin(int shard) {
-        ShardReader reader = node.store().shard(shard);
+        ShardReader reader = node.store().get().shard(shard);
         boolean before = reader.staged().isEmpty();
         ShardMoment moment = reader.moment();
         try {
@@ -49,7 +49,7 @@ final class Measuring {
      * @param quiet whether no snapshot was being merged
      */
     record Pinned(ShardMoment moment, ShardState state, boolean quiet) implements AutoCloseable {
-        Measured measured(Tally tally, PnVector columns, ReplicaId self) {
+        Measured measured(CreditSum tally, PnVector columns, ReplicaId self) {
             return new Measured(state, quiet, tally.against(columns, self, state.derived()));
         }
 
@@ -61,7 +61,7 @@ final class Measuring {
 
     /** Adds one subject up. */
     private static final class Total implements SubjectWalk.Visitor {
-        private final Tally tally = new Tally();
+        private final CreditSum tally = new CreditSum();
         private PnVector columns;
 
         @Override
@@ -71,7 +71,7 @@ final class Measuring {
 
         @Override
         public void registers(List<KeyedRegister> some) {
-            some.forEach(row -> tally.add(row.register().edge()));
+            some.forEach(row -> tally.add(row.stored().register()));
         }
 
         @Override

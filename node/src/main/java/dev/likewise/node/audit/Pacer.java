@@ -13,7 +13,7 @@ final class Pacer {
 
     private final long rowsPerSecond;
     private final LongSupplier nanos;
-    private final Halt halt;
+    private final Cancellation halt;
     private final LongConsumer progress;
     private long paidUntil;
     private long rows;
@@ -22,7 +22,7 @@ final class Pacer {
      * @param nanos a clock that only goes on
      * @param progress is told how many rows were read, each time before the pause
      */
-    Pacer(long rowsPerSecond, LongSupplier nanos, Halt halt, LongConsumer progress) {
+    Pacer(long rowsPerSecond, LongSupplier nanos, Cancellation halt, LongConsumer progress) {
         this.rowsPerSecond = rowsPerSecond;
         this.nanos = nanos;
         this.halt = halt;

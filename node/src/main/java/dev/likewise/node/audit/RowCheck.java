@@ -2,12 +2,12 @@ package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,12 +83,12 @@ final class RowCheck {
 
     /** Has rows made anew and waits until that is seen; returns those that are still wrong. */
     private Set<MemberRow> repair(int shard, List<MemberRow> rows) {
-        node.deliver(shard, new Input.DeriveRows(List.copyOf(rows)));
+        node.repairs().deliver(shard, new Input.DeriveRows(List.copyOf(rows)));
         long start = nanos.getAsLong();
         Set<MemberRow> left = new HashSet<>(rows);
         while (!left.isEmpty() && nanos.getAsLong() - start < REPAIR_NANOS) {
             pacer.pause(LOOK_MILLIS);
-            try (ShardMoment moment = node.store().shard(shard).moment()) {
+            try (ShardMoment moment = node.store().get().shard(shard).moment()) {
                 left = wrong(moment, left);
             }
         }
@@ -99,7 +99,7 @@ final class RowCheck {
     static Set<MemberRow> wrong(ShardMoment moment, Set<MemberRow> rows) {
         List<MemberRow> asked = new ArrayList<>(rows);
         Set<MemberRow> there = moment.memberRows(asked);
-        List<Register> registers =
+        List<StoredRegister> registers =
                 moment.registers(asked.stream().map(MemberRow::key).toList());
         Set<MemberRow> wrong = new HashSet<>();
         for (int i = 0; i < asked.size(); i++) {

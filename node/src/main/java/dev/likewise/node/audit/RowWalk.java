@@ -1,13 +1,13 @@
 package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditFinding.Kind;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.NodeStore;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +41,7 @@ final class RowWalk {
 
     /** Looks at the rows of some subjects; the others are only read. */
     void all(Predicate<Subject> wanted) {
-        NodeStore store = node.store();
+        NodeStore store = node.store().get();
         Optional<MemberRow> after = Optional.empty();
         List<MemberRow> piece = store.memberRows(after, PIECE_ROWS);
         while (!piece.isEmpty()) {
@@ -68,7 +68,7 @@ final class RowWalk {
     private static Set<MemberRow> doubted(ShardReader shard, List<MemberRow> rows) {
         Set<MemberRow> doubted = new HashSet<>();
         try {
-            List<Register> registers =
+            List<StoredRegister> registers =
                     shard.registers(rows.stream().map(MemberRow::key).toList());
             for (int i = 0; i < rows.size(); i++) {
                 if (!rows.get(i).follows(registers.get(i))) {
@@ -99,12 +99,12 @@ final class RowWalk {
      * lost or altered; a row beside a later register is only left over.
      */
     private void noteLostRegisters(ShardMoment moment, int shard, List<MemberRow> stray) {
-        List<Register> registers =
+        List<StoredRegister> registers =
                 moment.registers(stray.stream().map(MemberRow::key).toList());
         for (int i = 0; i < stray.size(); i++) {
             MemberRow row = stray.get(i);
-            Register register = registers.get(i);
-            if (register.isNone() || register.edge().since().equals(row.time())) {
+            StoredRegister stored = registers.get(i);
+            if (stored.isNone() || stored.register().since().equals(row.time())) {
                 suspects.find(shard, row.subject()).ifPresent(Suspect::registerLost);
             }
         }

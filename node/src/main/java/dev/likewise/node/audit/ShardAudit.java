@@ -4,10 +4,10 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding.Kind;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +25,7 @@ final class ShardAudit implements SubjectWalk.Visitor {
     private final boolean tombstonesToo;
     private Subject subject;
     private PnVector columns;
-    private Tally tally;
+    private CreditSum tally;
     private boolean registerLost;
     private long subjects;
     private long registers;
@@ -54,7 +54,7 @@ final class ShardAudit implements SubjectWalk.Visitor {
     public void begin(Subject next, PnVector held) {
         subject = next;
         columns = held;
-        tally = new Tally();
+        tally = new CreditSum();
         registerLost = false;
     }
 
@@ -63,9 +63,10 @@ final class ShardAudit implements SubjectWalk.Visitor {
         List<MemberRow> present = new ArrayList<>();
         List<MemberRow> absent = new ArrayList<>();
         for (KeyedRegister row : some) {
-            tally.add(row.register().edge());
-            MemberRow memberRow = MemberRow.of(row.key(), row.register().edge().since());
-            (row.register().edge().present() ? present : absent).add(memberRow);
+            tally.add(row.stored().register());
+            MemberRow memberRow =
+                    MemberRow.of(row.key(), row.stored().register().since());
+            (row.stored().register().present() ? present : absent).add(memberRow);
         }
         Set<MemberRow> there = pinned.moment().memberRows(present);
         present.removeAll(there);

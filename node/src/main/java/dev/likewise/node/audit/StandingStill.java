@@ -1,6 +1,6 @@
 package dev.likewise.node.audit;
 
-import dev.likewise.node.api.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

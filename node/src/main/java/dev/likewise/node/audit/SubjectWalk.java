@@ -1,11 +1,11 @@
 package dev.likewise.node.audit;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardMoment.KeyedRegister;
-import dev.likewise.replication.port.ShardMoment.SubjectColumns;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.ShardMoment.SubjectColumns;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -41,7 +41,7 @@ final class SubjectWalk {
 
     /** Visits all subjects, in their order; once. */
     void all(Visitor visitor) {
-        Optional<EdgeKey> after = Optional.empty();
+        Optional<RegisterKey> after = Optional.empty();
         Subject current = null;
         List<KeyedRegister> piece = piece(after);
         while (!piece.isEmpty()) {
@@ -76,7 +76,7 @@ final class SubjectWalk {
         visitor.end();
     }
 
-    private List<KeyedRegister> piece(Optional<EdgeKey> after) {
+    private List<KeyedRegister> piece(Optional<RegisterKey> after) {
         List<KeyedRegister> piece = moment.registers(after, PIECE_ROWS);
         pacer.read(piece.size());
         return piece;

@@ -1,7 +1,7 @@
 package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditFinding.Kind;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,62 +1,38 @@
 package dev.likewise.node.config;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.function.Supplier;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 
 /**
- * One setting.
- *
- * @param name as on the command line, without the dashes
- * @param group under which heading it is explained
- * @param type what values it takes
- * @param repeatable whether it takes several; then each value may also be a list, split at commas
- * @param required whether a node cannot start without
- * @param defaults what it is when it is not given, empty if nothing
- * @param defaultText the default in words, where it depends on the machine; else empty
- * @param description a sentence or two
- * @param <T> the Java type of one value
+ * Declares a component of a settings record. {@link NodeConfig} reads, checks and prints the setting from this, and {@code
+ * docs/configuration.md} is made of it. A component of type {@code List} can be given several times; one of type {@code
+ * Optional} has no default.
  */
-public record Setting<T>(
-        String name,
-        String group,
-        SettingType<T> type,
-        boolean repeatable,
-        boolean required,
-        Supplier<List<T>> defaults,
-        String defaultText,
-        String description) {
-    private static final String ENVIRONMENT_PREFIX = "LIKEWISE_";
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.RECORD_COMPONENT)
+public @interface Setting {
+    /** The name on the command line, without dashes. */
+    String name();
 
-    static <T> Setting<T> required(String name, String group, SettingType<T> type, String description) {
-        return new Setting<>(name, group, type, false, true, List::of, "", description);
-    }
+    /** The default as text, or in words where it depends on the machine. Empty if there is none. */
+    String value() default "";
 
-    static <T> Setting<T> optional(String name, String group, SettingType<T> type, String description) {
-        return new Setting<>(name, group, type, false, false, List::of, "", description);
-    }
+    /** Of a number: the least and the greatest value. Their units say what the number is: a count, a size or a duration. */
+    String range() default "";
 
-    static <T> Setting<T> of(String name, String group, SettingType<T> type, T byDefault, String description) {
-        return new Setting<>(name, group, type, false, false, () -> List.of(byDefault), "", description);
-    }
+    /** Of a text: the regular expression that it must match, or its words, separated by bars. */
+    String pattern() default "";
 
-    /** One whose default depends on the machine. */
-    static <T> Setting<T> computed(
-            String name, String group, SettingType<T> type, Supplier<T> byDefault, String inWords, String description) {
-        return new Setting<>(name, group, type, false, false, () -> List.of(byDefault.get()), inWords, description);
-    }
+    /** The allowed values in words, where type, range or pattern do not tell them. */
+    String expected() default "";
 
-    static <T> Setting<T> repeatable(String name, String group, SettingType<T> type, String description) {
-        return new Setting<>(name, group, type, true, false, List::of, "", description);
-    }
+    /** Whether operators can no longer change it. Code, and so tests, still can, by {@link NodeConfig#with}. */
+    boolean fixed() default false;
 
-    /** The environment variable of the same meaning. */
-    public String environmentName() {
-        return ENVIRONMENT_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
-    /** Several values as one text, as they may be given. */
-    String show(List<T> values) {
-        return String.join(",", values.stream().map(type::show).toList());
-    }
+    /** One or two sentences for operators. */
+    String help() default "";
 }

@@ -7,7 +7,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -15,81 +17,93 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The places that settings are given in, the strongest first: flags, environment, file. A setting that a stronger place has
- * is not looked for in a weaker one, also where it may be repeated.
+ * Collects settings from the command line, the environment and a file. The first of these that gives a setting wins, also
+ * for settings that can be given several times.
  */
-public final class SettingSources {
-    /** The flag, or variable, that names the file. */
-    public static final String CONFIG = "config";
+final class SettingSources {
+    private static final String CONFIG = "config";
+    private static final String PREFIX = "LIKEWISE_";
 
-    private static final String CONFIG_VARIABLE = "LIKEWISE_CONFIG";
-
-    /** Variables with our prefix that are no settings: of the launcher, and of client commands. */
-    private static final Pattern NOT_SETTINGS = Pattern.compile("LIKEWISE_(JAVA_OPTS|NO_BUILD|URL|TOKEN|USER|CONFIG)");
+    /** Variables of the launcher and of client commands. */
+    private static final Pattern NOT_SETTINGS = Pattern.compile(PREFIX + "(JAVA_OPTS|NO_BUILD|URL|TOKEN|USER|CONFIG)");
 
     /**
-     * What Kubernetes and Docker make up for services whose names begin with {@code likewise}: see <a
+     * Variables that Kubernetes and Docker make for services whose names begin with {@code likewise}: see <a
      * href="https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables">environment variables</a>.
      */
     private static final Pattern OF_SERVICES =
-            Pattern.compile("LIKEWISE_([A-Z0-9_]+_)?(SERVICE_(HOST|PORT.*)|PORT(_[0-9]+_(TCP|UDP|SCTP).*)?)");
+            Pattern.compile(PREFIX + "([A-Z0-9_]+_)?(SERVICE_(HOST|PORT.*)|PORT(_[0-9]+_(TCP|UDP|SCTP).*)?)");
+
+    /** Settings of earlier versions, and the values that are constants now. */
+    private static final Map<String, String> CONSTANTS = Map.ofEntries(
+            Map.entry("resend", "3s"),
+            Map.entry("purge-rows", "500"),
+            Map.entry("snapshot-window", "8"),
+            Map.entry("snapshot-retry", "2s"),
+            Map.entry("snapshot-give-up", "30s"),
+            Map.entry("snapshots-served", "4"),
+            Map.entry("lane-every", "100ms"),
+            Map.entry("lane-subjects", "50000"),
+            Map.entry("rate-buckets-max", "100000"),
+            Map.entry("event-loops", "half of the processors"),
+            Map.entry("read-queue-max", "1024"),
+            Map.entry("batches-max", "16"),
+            Map.entry("http2-streams-max", "128"));
 
     private final Map<String, Given> given = new TreeMap<>();
+    private final List<String> warnings = new ArrayList<>();
 
     /**
-     * What was given for one setting.
+     * The text given for one setting.
      *
      * @param values at least one
-     * @param origin where, for messages
+     * @param origin the flag, variable or file, for messages
      */
     record Given(List<String> values, String origin) {}
 
-    private SettingSources() {}
-
     /**
-     * Reads all places.
+     * Reads all sources.
      *
      * @param flags by name without dashes; no value means true
      * @param environment all variables of the process
-     * @throws IllegalArgumentException if a name is not known, or the file cannot be read; one sentence
+     * @throws IllegalArgumentException if a name is unknown, or the file cannot be read; one sentence
      */
-    public static SettingSources read(Map<String, List<String>> flags, Map<String, String> environment) {
-        SettingSources sources = new SettingSources();
+    SettingSources(Map<String, List<String>> flags, Map<String, String> environment) {
         flags.forEach((name, values) -> {
             if (!name.equals(CONFIG)) {
-                sources.add(name, values.isEmpty() ? List.of("true") : values, "--" + name);
+                add(name, values.isEmpty() ? List.of("true") : List.copyOf(values), "--" + name);
             }
         });
-        sources.addEnvironment(environment);
-        configFile(flags, environment).ifPresent(sources::addFile);
-        return sources;
+        new TreeMap<>(environment).forEach(this::addVariable);
+        List<String> file = flags.getOrDefault(CONFIG, List.of());
+        Optional.ofNullable(file.isEmpty() ? environment.get(PREFIX + "CONFIG") : file.get(file.size() - 1))
+                .ifPresent(name -> addFile(Path.of(name)));
     }
 
-    private static Optional<Path> configFile(Map<String, List<String>> flags, Map<String, String> environment) {
-        List<String> flag = flags.getOrDefault(CONFIG, List.of());
-        if (!flag.isEmpty()) {
-            return Optional.of(Path.of(flag.get(flag.size() - 1)));
+    /** What is given, by setting. */
+    Map<String, Given> given() {
+        return given;
+    }
+
+    /** A sentence for each given setting that has no effect any more. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    private void addVariable(String variable, String value) {
+        if (!variable.startsWith(PREFIX) || NOT_SETTINGS.matcher(variable).matches()) {
+            return;
         }
-        return Optional.ofNullable(environment.get(CONFIG_VARIABLE)).map(Path::of);
+        String name = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        if (variable.equals(variable.toUpperCase(Locale.ROOT)) && isKnown(name)) {
+            add(name, List.of(value), variable);
+        } else if (!isOfService(variable, value)) {
+            throw new IllegalArgumentException("environment variable " + variable
+                    + ": names no setting (expected: one of docs/configuration.md)");
+        }
     }
 
-    private void addEnvironment(Map<String, String> environment) {
-        Map<String, String> names = new TreeMap<>();
-        Settings.ALL.forEach(setting -> names.put(setting.environmentName(), setting.name()));
-        environment.forEach((variable, value) -> {
-            String name = names.get(variable);
-            if (name != null) {
-                addIfNew(name, List.of(value), variable);
-            } else if (variable.startsWith("LIKEWISE_")
-                    && !NOT_SETTINGS.matcher(variable).matches()
-                    && !isOfService(variable, value)) {
-                throw new IllegalArgumentException("environment variable " + variable
-                        + ": names no setting (expected: one of docs/configuration.md)");
-            }
-        });
-    }
-
-    /** A port alone, as somebody may think of who wants to set one, is none of these. */
+    /** {@code LIKEWISE_HTTP_PORT=8080} is an error of the operator's and not of a service: a service has a URL there. */
     private static boolean isOfService(String variable, String value) {
         return OF_SERVICES.matcher(variable).matches()
                 && (!variable.endsWith("_PORT") || variable.endsWith("_SERVICE_PORT") || value.contains("://"));
@@ -103,9 +117,9 @@ public final class SettingSources {
             throw new IllegalArgumentException(
                     "config: '" + file + "' cannot be read, " + reason(e) + " (expected: a properties file)", e);
         }
-        properties
-                .stringPropertyNames()
-                .forEach(name -> addIfNew(name, List.of(properties.getProperty(name)), file.toString()));
+        for (String name : properties.stringPropertyNames()) {
+            add(name, List.of(properties.getProperty(name)), file.toString());
+        }
     }
 
     /** The exceptions' own messages are often the file's name alone. */
@@ -113,40 +127,32 @@ public final class SettingSources {
         if (e instanceof NoSuchFileException) {
             return "as there is no such file";
         }
-        if (e instanceof AccessDeniedException) {
-            return "as this user may not";
-        }
-        return e.getMessage();
+        return e instanceof AccessDeniedException ? "as this user may not" : e.getMessage();
     }
 
-    private void addIfNew(String name, List<String> values, String origin) {
-        requireKnown(name, origin);
-        given.putIfAbsent(name, new Given(values, origin));
+    private static boolean isKnown(String name) {
+        return NodeConfig.ITEMS.containsKey(name) || CONSTANTS.containsKey(name);
     }
 
     private void add(String name, List<String> values, String origin) {
-        requireKnown(name, origin);
-        given.put(name, new Given(List.copyOf(values), origin));
-    }
-
-    private static void requireKnown(String name, String origin) {
-        if (Settings.find(name).isEmpty()) {
+        if (!isKnown(name)) {
             throw new IllegalArgumentException(
                     "setting '" + name + "' in " + origin + " is not known (expected: " + nearest(name) + ")");
+        }
+        SettingItem item = NodeConfig.ITEMS.get(name);
+        if (item == null || item.setting().fixed()) {
+            warnings.add(name + ": '" + String.join(",", values) + "' in " + origin + " has no effect (fixed now: "
+                    + (item == null ? CONSTANTS.get(name) : item.setting().value()) + "): remove it");
+        } else {
+            given.putIfAbsent(name, new Given(values, origin));
         }
     }
 
     private static String nearest(String name) {
-        return Settings.ALL.stream()
-                .map(Setting::name)
-                .filter(known -> EditDistance.of(known, name) <= 2)
+        return NodeConfig.ITEMS.values().stream()
+                .filter(item -> !item.setting().fixed() && EditDistance.of(item.name(), name) <= 2)
                 .findFirst()
-                .map(known -> "perhaps " + known)
+                .map(item -> "perhaps " + item.name())
                 .orElse("one of docs/configuration.md");
-    }
-
-    /** What was given for a setting, by the strongest place that gave anything. */
-    Optional<Given> given(Setting<?> setting) {
-        return Optional.ofNullable(given.get(setting.name()));
     }
 }

@@ -1,448 +1,571 @@
 package dev.likewise.node.config;
 
-import static dev.likewise.node.config.SettingTypes.address;
-import static dev.likewise.node.config.SettingTypes.count;
-import static dev.likewise.node.config.SettingTypes.directory;
-import static dev.likewise.node.config.SettingTypes.duration;
-import static dev.likewise.node.config.SettingTypes.file;
-import static dev.likewise.node.config.SettingTypes.flag;
-import static dev.likewise.node.config.SettingTypes.listen;
-import static dev.likewise.node.config.SettingTypes.loopback;
-import static dev.likewise.node.config.SettingTypes.oneOf;
-import static dev.likewise.node.config.SettingTypes.size;
-import static dev.likewise.node.config.SettingTypes.text;
-
-import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** All settings there are, in the order in which they are explained. */
-public final class Settings {
-    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
-    private static final long KIB = 1L << 10;
-    private static final long MIB = 1L << 20;
-    private static final long TIB = 1L << 40;
-    private static final long SECOND = 1_000;
-    private static final long MINUTE = 60 * SECOND;
-    private static final long HOUR = 60 * MINUTE;
-    private static final long DAY = 24 * HOUR;
-    private static final SettingType<String> ID = text("[a-z0-9-]{1,32}", "1 to 32 of the characters a-z, 0-9 and '-'");
+/**
+ * All settings of a node: one record for each part of it, which that part takes as it is. {@link NodeConfig} reads them. {@code
+ * docs/configuration.md} explains them in this order.
+ */
+public record Settings(
+        NodeSettings node,
+        AccessSettings access,
+        JwtSettings jwt,
+        TlsSettings tls,
+        EngineSettings engine,
+        StoreSettings store,
+        AuditSettings audit,
+        ReplicationSettings replication,
+        ServingSettings serving,
+        LiveSettings live,
+        LogSettings log) {
+    private static final String ID = "[a-z0-9-]{1,32}";
+    private static final String ID_EXPECTED = "1 to 32 of the characters a-z, 0-9 and '-'";
+    private static final String LISTEN = "host:port, the host known here, the port 0 to 65535";
+    private static final String ADDRESS = "host:port, the port 1 to 65535";
+    private static final String WORD = "\\S{1,255}";
+    private static final String WORD_EXPECTED = "1 to 255 characters without spaces";
+    private static final String FILE = "a file";
+    private static final String DIRECTORY = "a directory";
 
-    private static final String WHO = "Who it is";
-    public static final Setting<String> CLUSTER = Setting.required(
-            "cluster",
-            WHO,
-            ID,
-            "The cluster's name. Nodes of other clusters are refused. Fixed with the data directory.");
-    public static final Setting<String> REGION =
-            Setting.required("region", WHO, ID, "The region that this node serves. Fixed with the data directory.");
-    public static final Setting<String> NAME =
-            Setting.required("name", WHO, ID, "This node's name in its region. Fixed with the data directory.");
-    public static final Setting<Path> DATA = Setting.required(
-            "data", WHO, directory(), "Where this node keeps everything; made if it is missing. One node a directory.");
-    public static final Setting<Boolean> FOUND = Setting.of(
-            "found",
-            WHO,
-            flag(),
-            false,
-            "With an empty data directory: be one of a cluster's first nodes, if no peer has anything yet. A node with peers"
-                    + " waits until it has met one, and joins it if it is not new. Means nothing on a directory that is not"
-                    + " empty.");
-    public static final Setting<Integer> SHARDS = Setting.of(
-            "shards",
-            WHO,
-            count(1, ShardPlacement.MAX_SHARDS),
-            16,
-            "Into how many shards the key space is cut. The same on all nodes. Fixed with the data directory.");
-    public static final Setting<Integer> SPREAD = Setting.of(
-            "spread",
-            WHO,
-            count(1, ShardPlacement.MAX_SHARDS),
-            1,
-            "Over how many shards one post's likes are spread, at most shards. The same on all nodes. Fixed with the data"
-                    + " directory.");
+    /** Which node this is, and its addresses. */
+    public record NodeSettings(
+            @Setting(
+                    name = "cluster",
+                    pattern = ID,
+                    expected = ID_EXPECTED,
+                    help = "The cluster's name. Nodes of other clusters are refused. Fixed with the data directory.")
+            String cluster,
+            @Setting(
+                    name = "region",
+                    pattern = ID,
+                    expected = ID_EXPECTED,
+                    help = "The region that this node serves. Fixed with the data directory.")
+            String region,
+            @Setting(
+                    name = "name",
+                    pattern = ID,
+                    expected = ID_EXPECTED,
+                    help = "This node's name in its region. Fixed with the data directory.")
+            String name,
+            @Setting(
+                    name = "data",
+                    expected = DIRECTORY,
+                    help = "Where this node keeps all its data. It is made if it is missing. Each node needs its own.")
+            Path data,
+            @Setting(
+                    name = "found",
+                    value = "false",
+                    help = "For an empty data directory: this is one of the cluster's first nodes. A node with peers first waits"
+                            + " for one of them, and joins it if that peer has data. No effect on a directory with data.")
+            boolean found,
+            @Setting(
+                    name = "shards",
+                    value = "16",
+                    range = "1 to 1024",
+                    help = "The number of shards. The same on all nodes. Fixed with the data directory.")
+            int shards,
+            @Setting(
+                    name = "spread",
+                    value = "1",
+                    range = "1 to 1024",
+                    help = "The number of shards that share the likes of one post, at most shards. The same on all nodes. Fixed"
+                            + " with the data directory.")
+            int spread,
+            @Setting(name = "http", value = "127.0.0.1:8080", expected = LISTEN, help = "The address for clients.")
+            InetSocketAddress http,
+            @Setting(name = "admin", value = "127.0.0.1:7080", expected = LISTEN, help = "The address for operators.")
+            InetSocketAddress admin,
+            @Setting(
+                    name = "gossip",
+                    value = "127.0.0.1:9080",
+                    expected = LISTEN,
+                    help = "The address for other nodes. This node also dials from it, unless it is a wildcard.")
+            InetSocketAddress gossip,
+            @Setting(
+                    name = "peer",
+                    expected = ADDRESS,
+                    help = "The gossip address of another node. One peer is enough to find all nodes. This node's own address is"
+                            + " ignored.")
+            List<HostPort> peers,
+            @Setting(
+                    name = "advertise-gossip",
+                    expected = ADDRESS,
+                    help = "The address at which other nodes reach the gossip port, if it is not the gossip address.")
+            Optional<HostPort> advertiseGossip,
+            @Setting(
+                    name = "advertise-http",
+                    pattern = "https?://[A-Za-z0-9.\\-\\[\\]:_]{1,255}",
+                    expected = "like https://eu.example",
+                    help = "The base URL at which clients reach this node, if it is not the http address.")
+            Optional<String> advertiseHttp,
+            @Setting(
+                    name = "backup-dir",
+                    expected = DIRECTORY,
+                    help = "Where backups are made, each in a directory with the backup's name. It is made if it is missing. It must"
+                            + " not be in data, and is better on another disk. Without it this node makes no backups.")
+            Optional<Path> backupDir) {}
 
-    private static final String WHERE = "Where it is";
-    public static final Setting<InetSocketAddress> HTTP =
-            Setting.of("http", WHERE, listen(), loopback(8080), "Where clients are served.");
-    public static final Setting<InetSocketAddress> ADMIN =
-            Setting.of("admin", WHERE, listen(), loopback(7080), "Where operators are served.");
-    public static final Setting<InetSocketAddress> GOSSIP = Setting.of(
-            "gossip",
-            WHERE,
-            listen(),
-            loopback(9080),
-            "Where other nodes connect; this node dials from there too, unless it is a wildcard.");
-    public static final Setting<HostPort> PEER = Setting.repeatable(
-            "peer",
-            WHERE,
-            address(),
-            "The gossip address of another node. One of one node is enough to find the others; this node's own does no harm.");
-    public static final Setting<HostPort> ADVERTISE_GOSSIP = Setting.optional(
-            "advertise-gossip",
-            WHERE,
-            address(),
-            "Where other nodes reach this one's gossip address, if not under that address itself.");
-    public static final Setting<String> ADVERTISE_HTTP = Setting.optional(
-            "advertise-http",
-            WHERE,
-            text("https?://[A-Za-z0-9.\\-\\[\\]:_]{1,255}", "like https://eu.example"),
-            "The base URL under which clients reach this node, if not its HTTP address.");
+    /** Who may do what, and how often. */
+    public record AccessSettings(
+            @Setting(
+                    name = "auth",
+                    value = "none",
+                    pattern = "none|jwt",
+                    help = "How users are identified. none believes the user that a client names, for development. jwt accepts"
+                            + " signed tokens only.")
+            String auth,
+            @Setting(
+                    name = "likers-visibility",
+                    value = "users",
+                    pattern = "everyone|users|scope",
+                    help = "Who may see who likes a post: everyone, identified users, or tokens with the scope likers:read. Only"
+                            + " scope also hides the sample of three users beside a count.")
+            String likersVisibility,
+            @Setting(
+                    name = "admin-token-file",
+                    expected = FILE,
+                    help = "A file with the token for the admin port: one line of 16 to 1024 printable characters without spaces."
+                            + " Read again when it changes.")
+            Optional<Path> adminTokenFile,
+            @Setting(
+                    name = "rate-user",
+                    value = "20",
+                    range = "0 to 1000000",
+                    help = "Requests a second that one user may make; 0 for no limit. The default under auth none is 0.")
+            int userPerSecond,
+            @Setting(
+                    name = "rate-user-burst",
+                    value = "40",
+                    range = "1 to 1000000",
+                    help = "Requests that one user may make at once after a pause.")
+            int userBurst,
+            @Setting(
+                    name = "rate-address",
+                    value = "200",
+                    range = "0 to 1000000",
+                    help = "Requests a second that one address, or one /64 of IPv6, may make; 0 for no limit. The default under"
+                            + " auth none is 0.")
+            int addressPerSecond,
+            @Setting(
+                    name = "rate-address-burst",
+                    value = "400",
+                    range = "1 to 1000000",
+                    help = "Requests that one address may make at once after a pause.")
+            int addressBurst,
+            @Setting(
+                    name = "trusted-proxies",
+                    expected = "an address, or a block like 10.0.0.0/8",
+                    help = "Proxies whose X-Forwarded-For is believed. The client's address is the last one in it that is no"
+                            + " trusted proxy.")
+            List<AddressBlock> trustedProxies,
+            @Setting(
+                    name = "cors-origins",
+                    pattern = "\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}",
+                    expected = "*, localhost, or like https://app.example",
+                    help = "Web origins whose pages may call the public port from a browser. localhost means every origin on the"
+                            + " browser's own machine.")
+            List<String> corsOrigins,
+            @Setting(
+                    name = "insecure",
+                    value = "false",
+                    help = "Listen on addresses other than loopback without the protection that they need. Everyone who reaches"
+                            + " them can then do everything.")
+            boolean insecure,
+            @Setting(name = "chaos", value = "false", help = "Let the admin port put faults on links, clock and disk.")
+            boolean chaos) {
+        /** Whether users need signed tokens. */
+        public boolean isJwt() {
+            return auth.equals("jwt");
+        }
+    }
 
-    static final String SAFETY = "Who may do what";
-    public static final Setting<String> AUTH = Setting.of(
-            "auth",
-            SAFETY,
-            oneOf("none", "jwt"),
-            "none",
-            "How users are known: none takes whatever a client says, for development; jwt believes signed tokens only.");
-    public static final Setting<Boolean> INSECURE = Setting.of(
-            "insecure",
-            SAFETY,
-            flag(),
-            false,
-            "Listen on addresses other than loopback although anyone who reaches them may then do everything.");
-    public static final Setting<Boolean> CHAOS =
-            Setting.of("chaos", SAFETY, flag(), false, "Let the admin port put faults on links, clock and disk.");
-    public static final Setting<Path> TLS_CERT_FILE = Setting.optional(
-            "tls-cert-file",
-            SAFETY,
-            file(),
-            "Certificates in PEM, this node's own first: then the public port speaks TLS and nothing else. Read again when it"
-                    + " changes. Needs tls-key-file.");
-    public static final Setting<Path> TLS_KEY_FILE = Setting.optional(
-            "tls-key-file",
-            SAFETY,
-            file(),
-            "The certificate's private key in PEM: PKCS#8, not encrypted. Read again when it changes.");
-    public static final Setting<Path> ADMIN_TLS_CERT_FILE = Setting.optional(
-            "admin-tls-cert-file", SAFETY, file(), "The same for the admin port. Needs admin-tls-key-file.");
-    public static final Setting<Path> ADMIN_TLS_KEY_FILE =
-            Setting.optional("admin-tls-key-file", SAFETY, file(), "The key of the admin port's certificate.");
-    public static final Setting<String> CORS_ORIGINS = Setting.repeatable(
-            "cors-origins",
-            SAFETY,
-            text("\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}", "*, localhost, or like https://app.example"),
-            "Web origins whose pages may use the public port from a browser; localhost stands for all that the browser's own"
-                    + " machine serves.");
+    /** How the signed tokens of {@code auth jwt} are checked. At least one of the two files is given then. */
+    public record JwtSettings(
+            @Setting(
+                    name = "jwt-secret-file",
+                    expected = FILE,
+                    help = "A file with the secret of HS256 tokens: at least 32 bytes, without white space at the end. Read again"
+                            + " when it changes.")
+            Optional<Path> secretFile,
+            @Setting(
+                    name = "jwt-jwks-file",
+                    expected = FILE,
+                    help = "A JWK set with the keys of tokens: RSA of 2048 bits or more for RS256, P-256 for ES256, oct for HS256."
+                            + " Read again when it changes.")
+            Optional<Path> jwksFile,
+            @Setting(name = "jwt-issuer", pattern = WORD, expected = WORD_EXPECTED, help = "The value that iss must have.")
+            Optional<String> issuer,
+            @Setting(
+                    name = "jwt-audience",
+                    pattern = WORD,
+                    expected = WORD_EXPECTED,
+                    help = "The value that aud must have, or contain.")
+            Optional<String> audience,
+            @Setting(
+                    name = "jwt-leeway",
+                    value = "30s",
+                    range = "0ms to 10min",
+                    help = "How far the clock of the tokens' issuer may be off.")
+            long leewayMillis,
+            @Setting(name = "auth-threads", value = "half of the processors", range = "1 to 256", fixed = true)
+            int threads,
+            @Setting(name = "auth-queue-max", value = "256", range = "1 to 1000000", fixed = true) int queueMax) {}
 
-    private static final String WRITES = "Taking taps";
-    public static final Setting<Integer> WRITERS = Setting.computed(
-            "writers",
-            WRITES,
-            count(1, 256),
-            () -> Math.min(256, Math.max(1, PROCESSORS / 2)),
-            "half of the processors",
-            "Threads that own the shards. More than shards are not used.");
-    public static final Setting<Integer> MAILBOX_TAPS = Setting.of(
-            "mailbox-taps",
-            WRITES,
-            count(2, 1 << 20),
-            16_384,
-            "How many taps may wait for one writer; more are answered with 503.");
-    public static final Setting<Integer> TURN_INPUTS =
-            Setting.of("turn-inputs", WRITES, count(1, 1 << 20), 1_024, "How many taps share one write at most.");
-    public static final Setting<Long> TURN_BYTES = Setting.of(
-            "turn-bytes",
-            WRITES,
-            size(1, 64 * MIB),
-            16 * KIB,
-            "How many bytes of other nodes' records share one write; the last record may go over it.");
-    public static final Setting<Integer> CATCH_UP_PERCENT = Setting.of(
-            "catch-up-percent",
-            WRITES,
-            count(1, 100),
-            30,
-            "The share of a writer's time that other nodes' records get while taps come and more records wait than fit in"
-                    + " one write.");
-    public static final Setting<Integer> SYNC_BACKLOG = Setting.of(
-            "sync-backlog",
-            WRITES,
-            count(1, 1_024),
-            16,
-            "How many writes of one writer may wait for the disk before the writer does.");
-    public static final Setting<Long> MAX_CLOCK_DRIFT = Setting.of(
-            "max-clock-drift",
-            WRITES,
-            duration(0, HOUR),
-            500L,
-            "How far ahead of the wall clock this node follows the clocks of others.");
+    /** The certificates of the three ports. All files are read again when they change. */
+    public record TlsSettings(
+            @Setting(
+                    name = CERT,
+                    expected = FILE,
+                    help = "Certificates in PEM, this node's own first. The public port then speaks TLS only. Needs tls-key-file.")
+            Optional<Path> certFile,
+            @Setting(
+                    name = KEY,
+                    expected = FILE,
+                    help = "The private key of that certificate in PEM: PKCS#8, not encrypted.")
+            Optional<Path> keyFile,
+            @Setting(
+                    name = ADMIN_CERT,
+                    expected = FILE,
+                    help = "The same for the admin port. Needs admin-tls-key-file.")
+            Optional<Path> adminCertFile,
+            @Setting(name = ADMIN_KEY, expected = FILE, help = "The private key of the admin port's certificate.")
+            Optional<Path> adminKeyFile,
+            @Setting(
+                    name = GOSSIP_CERT,
+                    expected = FILE,
+                    help = "Certificates in PEM, this node's own first, with the URI spiffe://CLUSTER/REGION. All links then speak"
+                            + " TLS, with certificates on both sides. Needs gossip-tls-key-file and gossip-tls-ca-file.")
+            Optional<Path> gossipCertFile,
+            @Setting(name = GOSSIP_KEY, expected = FILE, help = "The private key of the gossip port's certificate.")
+            Optional<Path> gossipKeyFile,
+            @Setting(
+                    name = GOSSIP_CA,
+                    expected = FILE,
+                    help = "The certificates in PEM of the authorities that sign nodes' certificates. To replace an authority, add"
+                            + " the new one here on all nodes before the first node uses it.")
+            Optional<Path> gossipCaFile) {
+        private static final String CERT = "tls-cert-file";
+        private static final String KEY = "tls-key-file";
+        private static final String ADMIN_CERT = "admin-tls-cert-file";
+        private static final String ADMIN_KEY = "admin-tls-key-file";
+        private static final String GOSSIP_CERT = "gossip-tls-cert-file";
+        private static final String GOSSIP_KEY = "gossip-tls-key-file";
+        private static final String GOSSIP_CA = "gossip-tls-ca-file";
 
-    private static final String LINKS = "Links to other nodes";
-    public static final Setting<Long> HEARTBEAT = Setting.of(
-            "heartbeat", LINKS, duration(10, MINUTE), SECOND, "How often each peer is told how far this node is.");
-    public static final Setting<Long> LINK_TIMEOUT = Setting.of(
-            "link-timeout",
-            LINKS,
-            duration(20, HOUR),
-            5 * SECOND,
-            "After which a link on which nothing came is closed; more than heartbeat.");
-    public static final Setting<Long> REDIAL_MIN = Setting.of(
-            "redial-min",
-            LINKS,
-            duration(1, HOUR),
-            100L,
-            "The pause after the first failed dial; doubles with each failure.");
-    public static final Setting<Long> REDIAL_MAX = Setting.of(
-            "redial-max", LINKS, duration(1, HOUR), SECOND, "The longest pause between dials; at least redial-min.");
-    public static final Setting<Long> RELAY_GRACE = Setting.of(
-            "relay-grace",
-            LINKS,
-            duration(1, HOUR),
-            2 * SECOND,
-            "How long a node may fail to deliver its records before they are asked of another.");
-    public static final Setting<Long> RESEND = Setting.of(
-            "resend",
-            LINKS,
-            duration(1, HOUR),
-            3 * SECOND,
-            "After which records that a peer did not acknowledge are sent again; doubles with each time.");
-    public static final Setting<Long> WINDOW_BYTES = Setting.of(
-            "window-bytes",
-            LINKS,
-            size(1, 64 * MIB),
-            512 * KIB,
-            "How many bytes of one shard's records may be on their way to one peer.");
-    public static final Setting<Long> PULL_BYTES = Setting.of(
-            "pull-bytes",
-            LINKS,
-            size(1, 4 * MIB),
-            16 * KIB,
-            "How many bytes of records one message has, and so one request is answered with; a large record has its own.");
+        /** Certificate and key of the public port; empty if it speaks plain HTTP. */
+        public Optional<TlsFiles> http() {
+            return files(CERT, certFile, KEY, keyFile);
+        }
 
-    private static final String FORGETTING = "What is kept, and catching up";
-    public static final Setting<Long> LOG_RETENTION_BYTES = Setting.of(
-            "log-retention-bytes",
-            FORGETTING,
-            size(0, TIB),
-            1024 * MIB,
-            "How much of each node's log is kept for nodes that do not have it yet, all shards together. A node that needs"
-                    + " more catches up by snapshot. Own records that no other node has stay, whatever this says.");
-    public static final Setting<Long> LOG_RETENTION = Setting.of(
-            "log-retention",
-            FORGETTING,
-            duration(0, 365 * DAY),
-            3 * DAY,
-            "How long a record is kept for nodes that do not have it yet, unless log-retention-bytes ends it before.");
-    public static final Setting<Long> EVENTS_RETENTION_BYTES = Setting.of(
-            "events-retention-bytes",
-            FORGETTING,
-            size(0, TIB),
-            1024 * MIB,
-            "How much of this node's own log is kept for consumers of events, all shards together, whatever other nodes"
-                    + " need.");
-    public static final Setting<Long> EVENTS_RETENTION = Setting.of(
-            "events-retention",
-            FORGETTING,
-            duration(0, 365 * DAY),
-            7 * DAY,
-            "How long an own record is kept for consumers of events, unless events-retention-bytes ends it before.");
-    public static final Setting<Long> TRIM_EVERY = Setting.of(
-            "trim-every", FORGETTING, duration(1, HOUR), 10 * SECOND, "The pause between two trims of the logs.");
-    public static final Setting<Long> TAP_AGE_LIMIT = Setting.of(
-            "tap-age-limit",
-            FORGETTING,
-            duration(0, DAY),
-            DAY,
-            "How old a late tap may be; an unlike that everybody has is forgotten when it is older than this. The same on"
-                    + " all nodes.");
-    public static final Setting<Long> PURGE_EVERY = Setting.of(
-            "purge-every", FORGETTING, duration(1, DAY), MINUTE, "The pause between two sweeps for unlikes to forget.");
-    public static final Setting<Integer> PURGE_ROWS = Setting.of(
-            "purge-rows",
-            FORGETTING,
-            count(1, 100_000),
-            500,
-            "How many unlikes of one shard are looked at in one go, twice a second while a sweep lasts.");
-    public static final Setting<Integer> SNAPSHOT_CHUNK_ROWS = Setting.of(
-            "snapshot-chunk-rows",
-            FORGETTING,
-            count(1, 10_000),
-            1_000,
-            "How many likes one chunk of a snapshot has; as many are merged in one write, which taps of the same writer wait"
-                    + " for.");
-    public static final Setting<Integer> SNAPSHOT_WINDOW = Setting.of(
-            "snapshot-window",
-            FORGETTING,
-            count(1, 1_024),
-            8,
-            "How many chunks of one shard's snapshot may be on their way.");
-    public static final Setting<Long> SNAPSHOT_RETRY = Setting.of(
-            "snapshot-retry",
-            FORGETTING,
-            duration(1, HOUR),
-            2 * SECOND,
-            "After which a chunk that did not come is asked for again.");
-    public static final Setting<Long> SNAPSHOT_GIVE_UP = Setting.of(
-            "snapshot-give-up",
-            FORGETTING,
-            duration(1, DAY),
-            30 * SECOND,
-            "After which a snapshot whose source says nothing is asked of another node; as long a source keeps one that"
-                    + " nobody asks for.");
-    public static final Setting<Integer> SNAPSHOTS_SERVED = Setting.of(
-            "snapshots-served",
-            FORGETTING,
-            count(1, 64),
-            4,
-            "How many snapshots of one shard are served at once; who asks for more has to come again.");
-    public static final Setting<Long> LANE_EVERY = Setting.of(
-            "lane-every",
-            FORGETTING,
-            duration(1, MINUTE),
-            100L,
-            "The pause between two messages that tell a node which is behind the newest counts.");
-    public static final Setting<Integer> LANE_SUBJECTS = Setting.of(
-            "lane-subjects",
-            FORGETTING,
-            count(1, 10_000_000),
-            50_000,
-            "For how many posts of one shard a node that is behind is told counts ahead; those of others come with their"
-                    + " records.");
-    public static final Setting<Long> DIGEST_EVERY = Setting.of(
-            "digest-every",
-            FORGETTING,
-            duration(1, 7 * DAY),
-            5 * MINUTE,
-            "How often two nodes that have the same records compare what came of them.");
+        /** Certificate and key of the admin port; empty if it speaks plain HTTP. */
+        public Optional<TlsFiles> admin() {
+            return files(ADMIN_CERT, adminCertFile, ADMIN_KEY, adminKeyFile);
+        }
 
-    public static final Setting<Long> RECEIPT_TTL = Setting.of(
-            "receipt-ttl",
-            FORGETTING,
-            duration(0, 30 * DAY),
-            DAY,
-            "How long the answer to a tap with an idempotency key is kept at the least; forgotten a whole day at a time, when a"
-                    + " later day's first one is kept.");
+        /** Certificate and key of the gossip port; empty if links are not encrypted. */
+        public Optional<TlsFiles> gossip() {
+            return files(GOSSIP_CERT, gossipCertFile, GOSSIP_KEY, gossipKeyFile);
+        }
 
-    private static final String MEMORY = "Memory and disk";
-    public static final Setting<Long> COUNT_CACHE_BYTES = Setting.computed(
-            "count-cache-bytes",
-            MEMORY,
-            size(0, TIB),
-            () -> MemoryShares.here().countCache(),
-            "a quarter of the heap, at most 128MiB",
-            "Memory for the counts of posts, about.");
-    public static final Setting<Long> BLOCK_CACHE_BYTES = Setting.computed(
-            "block-cache-bytes",
-            MEMORY,
-            size(MIB, TIB),
-            () -> MemoryShares.here().blockCache(),
-            "35 % of what heap and JVM leave of the memory, at most 256MiB",
-            "Memory for blocks read from disk.");
-    public static final Setting<Long> WRITE_BUFFER_BYTES = Setting.computed(
-            "write-buffer-bytes",
-            MEMORY,
-            size(MIB, TIB),
-            () -> MemoryShares.here().writeBuffer(),
-            "8 % of what heap and JVM leave of the memory, at most 48MiB",
-            "Memory for what is not in table files yet. After a full disk about this much has to be free again.");
-    public static final Setting<Long> WAL_BYTES = Setting.of(
-            "wal-bytes",
-            MEMORY,
-            size(MIB, TIB),
-            256 * MIB,
-            "How much write-ahead log there may be, which is what a start after a crash reads again.");
-    public static final Setting<Integer> OPEN_FILES =
-            Setting.of("open-files", MEMORY, count(64, 1 << 20), 4_096, "How many table files are kept open.");
-    public static final Setting<Integer> BACKGROUND_JOBS =
-            Setting.of("background-jobs", MEMORY, count(2, 256), 2, "How many flushes and compactions run at once.");
-    public static final Setting<Long> STORE_RETRY = Setting.of(
-            "store-retry",
-            MEMORY,
-            duration(1, HOUR),
-            SECOND,
-            "The pause between attempts to bring a failed disk back; until then reads go on and taps are answered with 503.");
+        /** The authorities' certificates; empty if links are not encrypted. */
+        public Optional<PemFile> gossipAuthorities() {
+            return gossipCaFile.map(file -> new PemFile(GOSSIP_CA, file));
+        }
 
-    private static final String CARE = "Looking after the data";
-    public static final Setting<Path> BACKUP_DIR = Setting.optional(
-            "backup-dir",
-            CARE,
-            directory(),
-            "Where backups are made, each in a directory of its own that has the backup's name; made if it is missing. Not in"
-                    + " data, with which it would be lost, and better on another disk. Without it this node makes none.");
-    public static final Setting<Long> AUDIT_EVERY = Setting.of(
-            "audit-every",
-            CARE,
-            duration(0, 366 * 24 * HOUR),
-            24 * HOUR,
-            "How long the background audit takes to come round everything, a shard at a time; 0ms for no background audit.");
-    public static final Setting<Integer> AUDIT_ROWS_PER_SECOND = Setting.of(
-            "audit-rows-per-second",
-            CARE,
-            count(1, 10_000_000),
-            20_000,
-            "How many rows an audit reads in a second at most, so that it does not slow anybody down.");
+        private static Optional<TlsFiles> files(String cert, Optional<Path> certFile, String key, Optional<Path> keyFile) {
+            return certFile.map(file -> new TlsFiles(
+                    new PemFile(cert, file), new PemFile(key, keyFile.orElseThrow()), TlsFiles.CHECK_MILLIS));
+        }
+    }
 
-    /** Every setting once. */
-    public static final List<Setting<?>> ALL = Stream.<List<Setting<?>>>of(
-                    List.of(CLUSTER, REGION, NAME, DATA, FOUND, SHARDS, SPREAD),
-                    List.of(HTTP, ADMIN, GOSSIP, PEER, ADVERTISE_GOSSIP, ADVERTISE_HTTP),
-                    List.of(AUTH),
-                    AccessSettings.ALL,
-                    List.of(
-                            INSECURE,
-                            CHAOS,
-                            TLS_CERT_FILE,
-                            TLS_KEY_FILE,
-                            ADMIN_TLS_CERT_FILE,
-                            ADMIN_TLS_KEY_FILE,
-                            CORS_ORIGINS),
-                    List.of(
-                            WRITERS,
-                            MAILBOX_TAPS,
-                            TURN_INPUTS,
-                            TURN_BYTES,
-                            CATCH_UP_PERCENT,
-                            SYNC_BACKLOG,
-                            MAX_CLOCK_DRIFT),
-                    List.of(
-                            HEARTBEAT,
-                            LINK_TIMEOUT,
-                            REDIAL_MIN,
-                            REDIAL_MAX,
-                            RELAY_GRACE,
-                            RESEND,
-                            WINDOW_BYTES,
-                            PULL_BYTES),
-                    List.of(
-                            LOG_RETENTION_BYTES,
-                            LOG_RETENTION,
-                            EVENTS_RETENTION_BYTES,
-                            EVENTS_RETENTION,
-                            TRIM_EVERY,
-                            TAP_AGE_LIMIT,
-                            PURGE_EVERY,
-                            PURGE_ROWS,
-                            SNAPSHOT_CHUNK_ROWS,
-                            SNAPSHOT_WINDOW,
-                            SNAPSHOT_RETRY,
-                            SNAPSHOT_GIVE_UP,
-                            SNAPSHOTS_SERVED,
-                            LANE_EVERY,
-                            LANE_SUBJECTS,
-                            DIGEST_EVERY,
-                            RECEIPT_TTL),
-                    List.of(
-                            COUNT_CACHE_BYTES,
-                            BLOCK_CACHE_BYTES,
-                            WRITE_BUFFER_BYTES,
-                            WAL_BYTES,
-                            OPEN_FILES,
-                            BACKGROUND_JOBS,
-                            STORE_RETRY),
-                    List.of(BACKUP_DIR, AUDIT_EVERY, AUDIT_ROWS_PER_SECOND),
-                    ServingSettings.ALL,
-                    LoggingSettings.ALL)
-            .flatMap(List::stream)
-            .toList();
+    /** How taps are written, and how much of the counts is kept in memory. */
+    public record EngineSettings(
+            @Setting(
+                    name = "writers",
+                    value = "half of the processors",
+                    range = "1 to 256",
+                    help = "Threads that write taps. Each owns some of the shards, so more writers than shards are not used.")
+            int writers,
+            @Setting(name = "mailbox-taps", value = "16384", range = "2 to 1048576", fixed = true) int mailboxTaps,
+            @Setting(name = "turn-inputs", value = "1024", range = "1 to 1048576", fixed = true) int turnTaps,
+            @Setting(name = "turn-peer-inputs", value = "1024", range = "1 to 1048576", fixed = true) int turnPeerInputs,
+            @Setting(name = "turn-bytes", value = "16KiB", range = "1 to 64MiB", fixed = true) int turnPeerBytes,
+            @Setting(name = "catch-up-percent", value = "30", range = "1 to 100", fixed = true) int catchUpPercent,
+            @Setting(name = "sync-backlog", value = "16", range = "1 to 1024", fixed = true) int syncBacklogTurns,
+            @Setting(name = "tick", value = "500ms", range = "1ms to 1s", fixed = true) long tickMillis,
+            @Setting(
+                    name = "count-cache-bytes",
+                    value = "a quarter of the heap, at most 128MiB",
+                    range = "0 to 1024GiB",
+                    help = "Memory for the counts of posts, about.")
+            long countCacheBytes,
+            @Setting(
+                    name = "store-retry",
+                    value = "1s",
+                    range = "1ms to 1h",
+                    help = "The pause between attempts to use a failed disk again. Until then the node serves reads and answers taps"
+                            + " with 503.")
+            long storeRetryMillis) {}
 
-    private Settings() {}
+    /** How RocksDB uses memory and disk. All of it can change from start to start. */
+    public record StoreSettings(
+            @Setting(
+                    name = "block-cache-bytes",
+                    value = "35 % of the memory beside heap and JVM, at most 256MiB",
+                    range = "1MiB to 1024GiB",
+                    help = "Memory for blocks read from disk.")
+            long blockCacheBytes,
+            @Setting(
+                    name = "write-buffer-bytes",
+                    value = "8 % of the memory beside heap and JVM, at most 48MiB",
+                    range = "1MiB to 1024GiB",
+                    help = "Memory for rows that are not in table files yet. After a full disk, taps are taken again when about"
+                            + " this much is free.")
+            long writeBufferBytes,
+            @Setting(
+                    name = "wal-bytes",
+                    value = "256MiB",
+                    range = "1MiB to 1024GiB",
+                    help = "The largest size of the write-ahead log, which a start after a crash reads again.")
+            long walBytesMax,
+            @Setting(name = "open-files", value = "4096", range = "64 to 1048576", fixed = true) int openFilesMax,
+            @Setting(name = "background-jobs", value = "2", range = "2 to 256", fixed = true) int backgroundJobs,
+            @Setting(
+                    name = "receipt-ttl",
+                    value = "1d",
+                    range = "0ms to 30d",
+                    help = "How long the answer to a tap with an idempotency key is kept at least. Answers are removed a whole day"
+                            + " at a time, when the first one of a later day is stored.")
+            long receiptTtlMillis) {
+        /** The defaults, for short work on a store without a node. */
+        public static final StoreSettings DEFAULT = NodeConfig.defaults(StoreSettings.class);
+    }
 
-    /** The setting of a name. */
-    static Optional<Setting<?>> find(String name) {
-        return ALL.stream().filter(setting -> setting.name().equals(name)).findFirst();
+    /** How often and how fast the store is audited. */
+    public record AuditSettings(
+            @Setting(
+                    name = "audit-rows-per-second",
+                    value = "20000",
+                    range = "1 to 10000000",
+                    help = "Rows that an audit reads in a second at most, so that it does not slow down requests.")
+            long rowsPerSecond,
+            @Setting(
+                    name = "audit-every",
+                    value = "1d",
+                    range = "0ms to 366d",
+                    help = "The time in which the background audit checks all shards once; 0ms for no background audit.")
+            long everyMillis) {}
+
+    /** Links to other nodes, and how long a node keeps what others may need. */
+    public record ReplicationSettings(
+            @Setting(
+                    name = "max-clock-drift",
+                    value = "500ms",
+                    range = "0ms to 1h",
+                    help = "How far this node follows other nodes' clocks ahead of its own wall clock.")
+            long maxClockDriftMillis,
+            @Setting(
+                    name = "heartbeat",
+                    value = "1s",
+                    range = "10ms to 1min",
+                    help = "How often this node reports its progress to each peer.")
+            long heartbeatMillis,
+            @Setting(
+                    name = "link-timeout",
+                    value = "5s",
+                    range = "20ms to 1h",
+                    help = "A link on which nothing arrives for this time is closed. More than heartbeat.")
+            long linkTimeoutMillis,
+            @Setting(name = "redial-min", value = "100ms", range = "1ms to 1h", fixed = true) long redialMinMillis,
+            @Setting(name = "redial-max", value = "1s", range = "1ms to 1h", fixed = true) long redialMaxMillis,
+            @Setting(name = "relay-grace", value = "2s", range = "1ms to 1h", fixed = true) long relayGraceMillis,
+            @Setting(
+                    name = "window-bytes",
+                    value = "512KiB",
+                    range = "1 to 64MiB",
+                    help = "Bytes of one shard's records that one peer may not have acknowledged yet.")
+            int windowBytes,
+            @Setting(name = "pull-bytes", value = "16KiB", range = "1 to 4MiB", fixed = true) int pullBytes,
+            @Setting(
+                    name = "log-retention-bytes",
+                    value = "1GiB",
+                    range = "0 to 1024GiB",
+                    help = "How much of each node's log is kept for nodes that do not have it yet, all shards together. A node that"
+                            + " lacks more catches up by snapshot. Own records that no other node has always stay.")
+            long logRetentionBytes,
+            @Setting(
+                    name = "log-retention",
+                    value = "3d",
+                    range = "0ms to 365d",
+                    help = "How long a record is kept for nodes that do not have it yet, unless log-retention-bytes ends this"
+                            + " sooner.")
+            long logRetentionMillis,
+            @Setting(
+                    name = "events-retention-bytes",
+                    value = "1GiB",
+                    range = "0 to 1024GiB",
+                    help = "How much of this node's own log is kept for consumers of events, all shards together.")
+            long eventsRetentionBytes,
+            @Setting(
+                    name = "events-retention",
+                    value = "7d",
+                    range = "0ms to 365d",
+                    help = "How long an own record is kept for consumers of events, unless events-retention-bytes ends this"
+                            + " sooner.")
+            long eventsRetentionMillis,
+            @Setting(name = "trim-every", value = "10s", range = "1ms to 1h", fixed = true) long trimMillis,
+            @Setting(
+                    name = "tap-age-limit",
+                    value = "1d",
+                    range = "0ms to 1d",
+                    help = "The greatest age of a late tap. An unlike that all nodes have is removed when it is older. The same on"
+                            + " all nodes.")
+            long tapAgeLimitMillis,
+            @Setting(name = "purge-every", value = "1min", range = "1ms to 1d", fixed = true) long purgeMillis,
+            @Setting(name = "snapshot-chunk-rows", value = "1000", range = "1 to 10000", fixed = true)
+            int snapshotChunkRows,
+            @Setting(
+                    name = "digest-every",
+                    value = "5min",
+                    range = "1ms to 7d",
+                    help = "How often two nodes with the same records compare their registers.")
+            long digestMillis) {
+        private static final long MICROS = 1_000;
+
+        /** The limits of one shard's replica. Each shard gets an equal part of the bytes that the node keeps. */
+        ReplicaSettings replica(int shards) {
+            ReplicaSettings standard = ReplicaSettings.STANDARD;
+            SnapshotSettings snapshots = SnapshotSettings.STANDARD;
+            return new ReplicaSettings(
+                    maxClockDriftMillis * MICROS,
+                    windowBytes,
+                    pullBytes,
+                    relayGraceMillis,
+                    standard.resendMillis(),
+                    standard.recordBytes(),
+                    new RetentionSettings(
+                            logRetentionBytes / shards,
+                            logRetentionMillis,
+                            eventsRetentionBytes / shards,
+                            eventsRetentionMillis,
+                            trimMillis),
+                    new PurgeSettings(tapAgeLimitMillis * MICROS, purgeMillis, PurgeSettings.STANDARD.rows()),
+                    new SnapshotSettings(
+                            snapshotChunkRows,
+                            snapshots.windowChunks(),
+                            snapshots.retryMillis(),
+                            snapshots.giveUpMillis(),
+                            snapshots.viewsMax()),
+                    CountLaneSettings.STANDARD,
+                    digestMillis);
+        }
+    }
+
+    /** How HTTP clients are served, and how long a stop waits. */
+    public record ServingSettings(
+            @Setting(
+                    name = "connections-max",
+                    value = "16384",
+                    range = "1 to 1000000",
+                    help = "Connections that clients may have open together.")
+            int connectionsMax,
+            @Setting(
+                    name = "http-idle-timeout",
+                    value = "11min",
+                    range = "10ms to 1h",
+                    help = "How long a connection without requests stays open; an eighth of that while more than half of"
+                            + " connections-max are open. Proxies and load balancers must close their connections sooner. Otherwise"
+                            + " a request may arrive while the node closes, and the proxy answers 502.")
+            long idleMillis,
+            @Setting(
+                    name = "bodies-bytes-max",
+                    value = "half of the memory for network buffers, at most 64MiB",
+                    range = "1MiB to 1024GiB",
+                    help = "Memory for the bodies of all unanswered requests of a port. Further requests get 503.")
+            long bodiesBytesMax,
+            @Setting(
+                    name = "read-threads",
+                    value = "as many as processors, at least 4",
+                    range = "1 to 256",
+                    help = "Threads for reads that wait for the disk.")
+            int readThreads,
+            @Setting(
+                    name = "events-followers-max",
+                    value = "100",
+                    range = "0 to 10000",
+                    help = "Clients that may follow the events at the same time. Further ones get 503. Pages of events do not"
+                            + " count.")
+            int eventsFollowersMax,
+            @Setting(
+                    name = "drain-timeout",
+                    value = "10s",
+                    range = "0ms to 1h",
+                    help = "How long a node that stops waits for its unanswered requests.")
+            long drainMillis,
+            @Setting(
+                    name = "stop-ship-timeout",
+                    value = "5s",
+                    range = "0ms to 1h",
+                    help = "How long a node that stops then sends records that no peer has yet, if a peer is connected.")
+            long stopShipMillis) {}
+
+    /** How counts are pushed to clients by event streams and sockets. */
+    public record LiveSettings(
+            @Setting(
+                    name = "live-tick",
+                    value = "1s",
+                    range = "100ms to 1min",
+                    help = "The shortest time between two pushed counts of one post.")
+            long tickMillis,
+            @Setting(
+                    name = "live-beat",
+                    value = "15s",
+                    range = "100ms to 5min",
+                    help = "How often a client is sent something although no count changed. A proxy must wait longer than this for"
+                            + " the next piece of an answer.")
+            long beatMillis,
+            @Setting(
+                    name = "live-watched-max",
+                    value = "one for each 4 KiB of heap, at most 1,000,000",
+                    range = "0 to 100000000",
+                    help = "Posts that all clients together may watch. A post with two watchers counts twice. Further clients get"
+                            + " 503.")
+            int watchedMax,
+            @Setting(name = "live-posts-max", value = "500", range = "1 to 1000000", fixed = true) int postsMax,
+            @Setting(name = "live-gateway-posts-max", value = "50000", range = "1 to 1000000", fixed = true)
+            int gatewayPostsMax,
+            @Setting(name = "live-message-bytes-max", value = "65536", range = "1024 to 1048576", fixed = true)
+            int messageBytesMax,
+            @Setting(name = "live-taps-max", value = "64", range = "1 to 10000", fixed = true) int tapsMax) {
+        /** The defaults. */
+        public static final LiveSettings DEFAULT = NodeConfig.defaults(LiveSettings.class);
+    }
+
+    /** How the node's process logs to standard error. The program that starts the node applies this. */
+    public record LogSettings(
+            @Setting(
+                    name = "log-format",
+                    value = "text",
+                    pattern = "text|json",
+                    help = "The form of a line: text for people, json for one object a line.")
+            String format,
+            @Setting(
+                    name = "log-repeats-max",
+                    value = "10",
+                    range = "0 to 1000000",
+                    help = "Lines of one kind that are logged in 10 s; 0 for no limit. One more line says how many were left out.")
+            int repeatsMax) {
+        /** The defaults. */
+        public static final LogSettings DEFAULT = NodeConfig.defaults(LogSettings.class);
     }
 }

@@ -1,12 +1,18 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.ServingSettings;
+import dev.likewise.node.config.Settings.AccessSettings;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.limit.Rate;
+import dev.likewise.node.http.auth.LikersVisibility;
+import java.util.Locale;
+import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.limit.RateSettings;
-import dev.likewise.node.http.live.LiveSettings;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
-import dev.likewise.node.tls.TlsFiles;
+import dev.likewise.node.security.TlsFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +60,11 @@ public record HttpSettings(
         boolean insecure) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}");
     private static final int THREADS_MAX = 256;
+    private static final int EVENT_LOOPS =
+            Math.min(THREADS_MAX, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    private static final int READ_QUEUE_MAX = 1_024;
+    private static final int BATCHES_MAX = 16;
+    private static final int RATE_BUCKETS_MAX = 100_000;
 
     public HttpSettings {
         corsOrigins = List.copyOf(corsOrigins);
@@ -83,16 +94,58 @@ public record HttpSettings(
                 List.of(),
                 Limits.DEFAULT,
                 Timeouts.DEFAULT,
-                Math.max(1, processors / 2),
+                EVENT_LOOPS,
                 Math.max(4, processors),
-                1_024,
-                16,
+                READ_QUEUE_MAX,
+                BATCHES_MAX,
                 LiveSettings.DEFAULT,
                 FollowSettings.DEFAULT,
                 10_000,
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 false);
+    }
+
+    /** The settings of a node. */
+    public static HttpSettings of(NodeConfig config) {
+        AccessSettings access = config.settings().access();
+        ServingSettings serving = config.settings().serving();
+        Limits limits = Limits.DEFAULT;
+        Timeouts timeouts = Timeouts.DEFAULT;
+        return new HttpSettings(
+                config.settings().node().http(),
+                config.settings().node().admin(),
+                config.settings().tls().http(),
+                config.settings().tls().admin(),
+                access.corsOrigins(),
+                new Limits(
+                        limits.requestLineBytesMax(),
+                        limits.headerBytesMax(),
+                        limits.bodyBytesMax(),
+                        limits.batchBytesMax(),
+                        limits.pipelinedMax(),
+                        serving.connectionsMax(),
+                        limits.http2StreamsMax(),
+                        serving.bodiesBytesMax()),
+                new Timeouts(
+                        serving.idleMillis(), timeouts.requestMillis(), timeouts.writeMillis(), timeouts.lingerMillis()),
+                EVENT_LOOPS,
+                serving.readThreads(),
+                READ_QUEUE_MAX,
+                BATCHES_MAX,
+                config.settings().live(),
+                new FollowSettings(serving.eventsFollowersMax()),
+                serving.drainMillis(),
+                new AuthSettings(
+                        access.isJwt() ? Optional.of(config.settings().jwt()) : Optional.empty(),
+                        LikersVisibility.valueOf(access.likersVisibility().toUpperCase(Locale.ROOT)),
+                        access.adminTokenFile()),
+                new RateSettings(
+                        new Rate(access.userPerSecond(), access.userBurst()),
+                        new Rate(access.addressPerSecond(), access.addressBurst()),
+                        access.trustedProxies(),
+                        RATE_BUCKETS_MAX),
+                access.insecure());
     }
 
     private static void requireSafe(String name, InetSocketAddress address, boolean anywhere, String remedy) {

@@ -2,17 +2,14 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.config.ListenException;
-import dev.likewise.node.config.Setting;
-import dev.likewise.node.config.Settings;
 import dev.likewise.node.http.admin.AdminApi;
-import dev.likewise.node.http.admin.LoopbackGate;
 import dev.likewise.node.http.auth.Auth;
-import dev.likewise.node.http.counts.HttpCounters;
+import dev.likewise.node.http.auth.LoopbackGate;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.events.EventsApi;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.likes.TapDesk;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
@@ -22,6 +19,7 @@ import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.EventLoops;
 import dev.likewise.node.http.server.Gate;
 import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.Identification;
 import dev.likewise.node.http.server.Mount;
@@ -29,9 +27,9 @@ import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.Tls;
-import dev.likewise.node.tls.CertificateTerm;
-import dev.likewise.node.tls.TlsFiles;
-import dev.likewise.node.tls.TlsKeyPair;
+import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsKeyPair;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -121,7 +119,7 @@ public final class NodeHttp implements AutoCloseable {
         LiveHub hub = new LiveHub(backend.reads(), likes.hidden(), settings.live(), counters.live());
         Cors cors = new Cors(settings.corsOrigins());
         LiveServices live =
-                new LiveServices(hub, likes, new TapDesk(likes), rates, cors, backend.clock(), settings.live());
+                new LiveServices(hub, likes, new TapService(likes), rates, cors, backend.clock(), settings.live());
         EventHub events = new EventHub(settings.events());
         HttpServer admin = null;
         try {
@@ -129,7 +127,7 @@ public final class NodeHttp implements AutoCloseable {
             Gate adminGate = auth.adminGate().orElseGet(() -> new LoopbackGate(loopback));
             admin = serve(
                     loops,
-                    Settings.ADMIN,
+                    "admin",
                     settings.admin(),
                     settings.adminTls(),
                     new Dispatcher(
@@ -144,7 +142,7 @@ public final class NodeHttp implements AutoCloseable {
                     backend);
             HttpServer open = serve(
                     loops,
-                    Settings.HTTP,
+                    "http",
                     settings.http(),
                     settings.tls(),
                     new Dispatcher(
@@ -192,7 +190,7 @@ public final class NodeHttp implements AutoCloseable {
 
     private static HttpServer serve(
             EventLoops loops,
-            Setting<InetSocketAddress> setting,
+            String setting,
             InetSocketAddress address,
             Optional<TlsFiles> tls,
             Dispatcher dispatcher,
@@ -244,18 +242,7 @@ public final class NodeHttp implements AutoCloseable {
 
     /** The admin port's table. */
     static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool) {
-        List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(
-                backend.view(),
-                backend.taps(),
-                backend.audits(),
-                backend.retirements(),
-                backend.backups(),
-                backend.faults(),
-                backend.config(),
-                backend.observed().hotPosts(),
-                backend.observed().scraper(),
-                pool,
-                backend.clock()));
+        List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, pool));
         routes.add(PublicFiles.openApi());
         return routes;
     }

@@ -1,22 +1,28 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.Scraper;
-import dev.likewise.node.http.counts.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.RequestObserver;
 import java.util.List;
 
 /**
- * Where the HTTP side counts, and what it shows of what all of the node has counted.
+ * What the HTTP side counts, and the measurements of the whole node that it shows.
  *
- * @param counters counted by it
- * @param requests told of every answer
- * @param scraper all metrics
- * @param hotPosts what is tapped most
+ * @param requests is told of every answer
  */
 public record Observed(HttpCounters counters, RequestObserver requests, Scraper scraper, HotPosts hotPosts) {
-    /** Counts that nobody looks at. */
-    public static Observed byNobody() {
+    /** Measures nothing. */
+    public static Observed nothing() {
         return new Observed(new HttpCounters(), RequestObserver.NONE, Scraper.NONE, n -> List.of());
+    }
+
+    /** This node's metrics as text, see {@code docs/metrics.md}. Safe for all threads; may block for some milliseconds. */
+    @FunctionalInterface
+    public interface Scraper {
+        /** Has no metrics. */
+        Scraper NONE = openMetrics -> openMetrics ? "# EOF\n" : "";
+
+        /** @param openMetrics whether to write OpenMetrics 1.0; else Prometheus text 0.0.4 */
+        String scrape(boolean openMetrics);
     }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** What the audits have found. */
-final class AuditFigures implements Figures {
+final class AuditFigures implements MetricSource {
     private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
     private final Audits audits;
@@ -23,7 +23,7 @@ final class AuditFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         Audits.Summary summary = audits.summary();
         Duration age = Duration.between(summary.checkedAt().orElse(begun), clock.instant());
         sheet.gauge(

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * The links to other nodes, and who lacks how much of whose log. A node goes by {@code region/node}, whichever replica it is
  * at the time; an address whose node was never met goes by itself, and there are no more of those than settings name.
  */
-final class LinkFigures implements Figures {
+final class LinkFigures implements MetricSource {
     private static final double MICROS = TimeUnit.SECONDS.toMicros(1);
 
     private final NodeView view;
@@ -29,7 +29,7 @@ final class LinkFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         Collection<Peer> peers = peers().values();
         links(sheet, peers);
         lag(sheet, peers);
@@ -59,15 +59,15 @@ final class LinkFigures implements Figures {
         return replica.region() + "/" + replica.node();
     }
 
-    private static void links(Sheet sheet, Collection<Peer> peers) {
-        Sheet.Gauge up = sheet.gauge("likewise_link_up", "Whether the link to a peer stands: 1 or 0.");
-        Sheet.Gauge offset = sheet.gauge(
+    private static void links(MetricWriter sheet, Collection<Peer> peers) {
+        MetricWriter.Gauge up = sheet.gauge("likewise_link_up", "Whether the link to a peer stands: 1 or 0.");
+        MetricWriter.Gauge offset = sheet.gauge(
                 "likewise_clock_offset_seconds",
                 "A peer's wall clock minus this one's, by the fastest of the last pings; 0 while the link is down.");
-        Sheet.Gauge roundTrip = sheet.gauge(
+        MetricWriter.Gauge roundTrip = sheet.gauge(
                 "likewise_link_round_trip_seconds", "The fastest of the last pings; not there while there was none.");
-        Sheet.Counter bytes = sheet.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
-        Sheet.Counter edges = sheet.counter(
+        MetricWriter.Counter bytes = sheet.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
+        MetricWriter.Counter registers = sheet.counter(
                 "likewise_link_edges_total",
                 "Taps in log records on the link to a peer; one that was sent again counts again.");
         for (Peer peer : peers) {
@@ -79,16 +79,17 @@ final class LinkFigures implements Figures {
             }
             bytes.is(status.bytesIn(), "peer", peer.name(), "direction", "in")
                     .is(status.bytesOut(), "peer", peer.name(), "direction", "out");
-            edges.is(status.edgesIn(), "peer", peer.name(), "direction", "in")
+            registers
+                    .is(status.edgesIn(), "peer", peer.name(), "direction", "in")
                     .is(status.edgesOut(), "peer", peer.name(), "direction", "out");
         }
     }
 
-    private void lag(Sheet sheet, Collection<Peer> peers) {
-        Sheet.Gauge records = sheet.gauge(
+    private void lag(MetricWriter sheet, Collection<Peer> peers) {
+        MetricWriter.Gauge records = sheet.gauge(
                 "likewise_replication_lag_records",
                 "Records of a log that a node is not known to have: peers of this node's log, this node of the others'.");
-        Sheet.Gauge seconds = sheet.gauge(
+        MetricWriter.Gauge seconds = sheet.gauge(
                 "likewise_replication_lag_seconds",
                 "How old the oldest of those records is, about; 0 if there are none.");
         String self = name(view.self());

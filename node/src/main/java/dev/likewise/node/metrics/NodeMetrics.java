@@ -1,9 +1,9 @@
 package dev.likewise.node.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.likewise.node.api.Scraper;
+import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.engine.TurnObserver;
 import dev.likewise.node.http.server.RequestObserver;
-import dev.likewise.node.runtime.TurnObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -40,7 +40,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
         turns = new TurnTimers(registry);
         requests = new RequestTimers(registry, sources.counters().sheds());
-        List<Figures> all = List.of(
+        List<MetricSource> all = List.of(
                 new TrafficFigures(
                         sources.counters(),
                         sources.engine().counters(),
@@ -51,7 +51,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
                 new StoreFigures(sources.store(), sources.dir(), sources.logBytesMax()),
                 new UpkeepFigures(sources));
         registry.getPrometheusRegistry().register((MultiCollector) () -> {
-            Sheet sheet = new Sheet();
+            MetricWriter sheet = new MetricWriter();
             all.forEach(figures -> figures.write(sheet));
             return new MetricSnapshots(sheet.snapshots());
         });

@@ -1,18 +1,18 @@
 package dev.likewise.node.metrics;
 
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.runtime.Engine;
-import dev.likewise.node.runtime.EngineCounters;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.replication.replica.Outcome.Fault;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.TombstoneGauges;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /** The node's own shards, and what it knows of the cluster. */
-final class ReplicaFigures implements Figures {
+final class ReplicaFigures implements MetricSource {
     private static final double MILLIS = TimeUnit.SECONDS.toMillis(1);
 
     private final NodeView view;
@@ -24,7 +24,7 @@ final class ReplicaFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         sheet.info(
                 "likewise_build_info",
                 "This node and its version.",
@@ -48,14 +48,15 @@ final class ReplicaFigures implements Figures {
         return version == null ? "development" : version;
     }
 
-    private void writePath(Sheet sheet) {
+    private void writePath(MetricWriter sheet) {
         EngineCounters counters = engine.counters();
         boolean writable = view.notReady().isEmpty() && engine.refusal().isEmpty();
         sheet.gauge("likewise_writable", "Whether this node takes taps, as /readyz?for=writes says: 1 or 0.")
                 .is(writable ? 1 : 0);
         sheet.gauge("likewise_mailbox_inputs", "Taps and messages of peers that wait for a writer.")
                 .is(engine.waitingInputs());
-        Sheet.Counter taps = sheet.counter("likewise_shard_taps_total", "Taps that were made durable, by shard.");
+        MetricWriter.Counter taps =
+                sheet.counter("likewise_shard_taps_total", "Taps that were made durable, by shard.");
         for (int shard = 0; shard < counters.shards(); shard++) {
             taps.is(counters.shardTaps(shard), "shard", Integer.toString(shard));
         }
@@ -65,8 +66,8 @@ final class ReplicaFigures implements Figures {
                 .is(counters.corrections());
     }
 
-    private void cluster(Sheet sheet) {
-        Sheet.Gauge staleness = sheet.gauge(
+    private void cluster(MetricWriter sheet) {
+        MetricWriter.Gauge staleness = sheet.gauge(
                 "likewise_view_staleness_seconds",
                 "How long ago the newest moment is up to which a region's taps are all included here.");
         new TreeMap<>(view.freshness().lagMillis())
@@ -84,7 +85,7 @@ final class ReplicaFigures implements Figures {
         return view.shards().stream().mapToLong(of).sum();
     }
 
-    private void snapshots(Sheet sheet) {
+    private void snapshots(MetricWriter sheet) {
         EngineCounters counters = engine.counters();
         sheet.counter(
                         "likewise_snapshots_total",
@@ -95,19 +96,19 @@ final class ReplicaFigures implements Figures {
                 .is(counters.snapshotsLeftFetching(), "role", "sink", "outcome", "abandoned");
     }
 
-    private void faults(Sheet sheet) {
+    private void faults(MetricWriter sheet) {
         sheet.counter(
                         "likewise_digest_mismatches_total",
                         "Buckets of registers that differed from a peer's although the same records had led to them.")
                 .is(engine.faults(Fault.Kind.DIGEST_DIFFERS));
-        Sheet.Counter faults = sheet.counter(
+        MetricWriter.Counter faults = sheet.counter(
                 "likewise_peer_faults_total", "What peers did that they should not have done; it was refused.");
         for (Fault.Kind kind : Fault.Kind.values()) {
             faults.is(engine.faults(kind), "kind", kind.name().toLowerCase(Locale.ROOT));
         }
     }
 
-    private void tombstones(Sheet sheet) {
+    private void tombstones(MetricWriter sheet) {
         sheet.gauge(
                         "likewise_tombstones",
                         "Unlikes that are kept, as the last sweep found them: those that may go one day, and those that others' counts hang on.")

@@ -1,7 +1,7 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.http.counts.ReasonCounters;
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ReasonCounters;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.RequestObserver;
 import dev.likewise.node.http.server.Status;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -2,10 +2,10 @@ package dev.likewise.node.metrics;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.http.counts.HttpCounters;
-import dev.likewise.node.runtime.Engine;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.security.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore;
-import dev.likewise.node.tls.CertificateTerm;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;

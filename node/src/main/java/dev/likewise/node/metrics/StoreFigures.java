@@ -2,7 +2,7 @@ package dev.likewise.node.metrics;
 
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreLoad;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The store and the disk below it. What cannot be read at the moment is left out. */
-final class StoreFigures implements Figures {
+final class StoreFigures implements MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFigures.class);
 
     private final Supplier<RocksNodeStore> store;
@@ -32,7 +32,7 @@ final class StoreFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         sheet.gauge(
                         "likewise_log_limit_bytes",
                         "What the logs may take, by the settings, before records are erased that a peer still lacks.")
@@ -46,7 +46,7 @@ final class StoreFigures implements Figures {
         }
     }
 
-    private void disk(Sheet sheet) {
+    private void disk(MetricWriter sheet) {
         try {
             FileStore disk = Files.getFileStore(dir);
             sheet.gauge("likewise_disk_free_bytes", "Room on the disk under the data directory.")
@@ -57,7 +57,7 @@ final class StoreFigures implements Figures {
         }
     }
 
-    private static void write(Sheet sheet, StoreLoad load) {
+    private static void write(MetricWriter sheet, StoreLoad load) {
         sheet.gauge(
                         "likewise_log_bytes",
                         "About what all log records take, on disk and in memory; erased ones until they are compacted.")
@@ -75,9 +75,10 @@ final class StoreFigures implements Figures {
                         "likewise_rocksdb_write_stopped",
                         "Whether RocksDB takes no writes until compaction has caught up: 1 or 0.")
                 .is(load.writeStopped() ? 1 : 0);
-        Sheet.Gauge tables =
+        MetricWriter.Gauge tables =
                 sheet.gauge("likewise_rocksdb_table_bytes", "What table files in use take, by column family.");
-        Sheet.Gauge rows = sheet.gauge("likewise_rocksdb_rows", "About how many rows there are, by column family.");
+        MetricWriter.Gauge rows =
+                sheet.gauge("likewise_rocksdb_rows", "About how many rows there are, by column family.");
         load.families().forEach((name, family) -> {
             tables.is(family.tableBytes(), "family", name);
             rows.is(family.rows(), "family", name);

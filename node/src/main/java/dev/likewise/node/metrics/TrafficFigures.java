@@ -1,19 +1,19 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.api.HotPost;
+import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.http.counts.CacheCounters;
-import dev.likewise.node.http.counts.HttpCounters;
-import dev.likewise.node.http.counts.LiveCounters;
-import dev.likewise.node.http.counts.ShedReason;
-import dev.likewise.node.http.counts.TapCounters.Outcome;
-import dev.likewise.node.http.counts.TapCounters.Via;
-import dev.likewise.node.http.counts.TokenFault;
-import dev.likewise.node.runtime.EngineCounters;
+import dev.likewise.node.engine.EngineCounters;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.CacheCounters;
+import dev.likewise.node.http.server.HttpCounters.LiveCounters;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.List;
 
 /** What clients do, and what they are pushed. */
-final class TrafficFigures implements Figures {
+final class TrafficFigures implements MetricSource {
     private static final int RANKS = 10;
 
     private final HttpCounters counters;
@@ -27,7 +27,7 @@ final class TrafficFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         taps(sheet);
         sheds(sheet);
         refused(sheet);
@@ -40,8 +40,8 @@ final class TrafficFigures implements Figures {
                 .is(engine.toggles());
     }
 
-    private void taps(Sheet sheet) {
-        Sheet.Counter taps = sheet.counter(
+    private void taps(MetricWriter sheet) {
+        MetricWriter.Counter taps = sheet.counter(
                 "likewise_taps_total", "Likes and unlikes, by the way they came and what became of them.");
         for (Via via : Via.values()) {
             for (Outcome outcome : Outcome.values()) {
@@ -59,8 +59,8 @@ final class TrafficFigures implements Figures {
         return new String[] {"via", via.label(), "action", action, "outcome", outcome.label()};
     }
 
-    private void sheds(Sheet sheet) {
-        Sheet.Counter sheds = sheet.counter(
+    private void sheds(MetricWriter sheet) {
+        MetricWriter.Counter sheds = sheet.counter(
                 "likewise_shed_total",
                 "Requests, messages and lines that were turned away and would have been taken at another moment.");
         for (ShedReason reason : ShedReason.values()) {
@@ -68,8 +68,8 @@ final class TrafficFigures implements Figures {
         }
     }
 
-    private void refused(Sheet sheet) {
-        Sheet.Counter refused = sheet.counter(
+    private void refused(MetricWriter sheet) {
+        MetricWriter.Counter refused = sheet.counter(
                 "likewise_tokens_refused_total",
                 "Requests and messages that were refused for their token, by what is wrong with it.");
         for (TokenFault fault : TokenFault.values()) {
@@ -77,7 +77,7 @@ final class TrafficFigures implements Figures {
         }
     }
 
-    private void live(Sheet sheet) {
+    private void live(MetricWriter sheet) {
         LiveCounters live = counters.live();
         sheet.gauge("likewise_live_sockets", "WebSockets that are open.").is(live.sockets());
         sheet.gauge("likewise_live_streams", "Clients that are sent events of counts.")
@@ -90,25 +90,25 @@ final class TrafficFigures implements Figures {
                 .is(live.conflations());
     }
 
-    private void caches(Sheet sheet) {
-        Sheet.Counter caches = sheet.counter(
+    private void caches(MetricWriter sheet) {
+        MetricWriter.Counter caches = sheet.counter(
                 "likewise_cache_requests_total", "Looks into caches, and whether they found what they were for.");
         both(caches, "counts", engine.countHits(), engine.countMisses());
         both(caches, "tokens", counters.tokens());
         both(caches, "samples", counters.samples());
     }
 
-    private static void both(Sheet.Counter caches, String cache, CacheCounters counts) {
+    private static void both(MetricWriter.Counter caches, String cache, CacheCounters counts) {
         both(caches, cache, counts.hits(), counts.misses());
     }
 
-    private static void both(Sheet.Counter caches, String cache, long hits, long misses) {
+    private static void both(MetricWriter.Counter caches, String cache, long hits, long misses) {
         caches.is(hits, "cache", cache, "outcome", "hit").is(misses, "cache", cache, "outcome", "miss");
     }
 
     /** Ranks that nobody has are zero, so that a graph of one does not break off. */
-    private void hotPosts(Sheet sheet) {
-        Sheet.Gauge rates = sheet.gauge(
+    private void hotPosts(MetricWriter sheet) {
+        MetricWriter.Gauge rates = sheet.gauge(
                 "likewise_hot_post_taps_per_second",
                 "Taps on this node on its hottest posts over the last ten seconds, by their rank from 1; which posts those are says /v1/admin/top.");
         List<HotPost> posts = hot.top(RANKS);

@@ -1,6 +1,6 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.runtime.TurnObserver;
+import dev.likewise.node.engine.TurnObserver;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;

@@ -1,12 +1,12 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.tls.CertificateTerm;
+import dev.likewise.node.security.CertificateTerm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
 /** What somebody has to renew or to make again, before it is missed. */
-final class UpkeepFigures implements Figures {
+final class UpkeepFigures implements MetricSource {
     private static final double MILLIS = Duration.ofSeconds(1).toMillis();
 
     private final Sources sources;
@@ -16,7 +16,7 @@ final class UpkeepFigures implements Figures {
     }
 
     @Override
-    public void write(Sheet sheet) {
+    public void write(MetricWriter sheet) {
         Instant now = sources.clock().instant();
         certificates(sheet, now);
         sheet.gauge(
@@ -31,15 +31,15 @@ final class UpkeepFigures implements Figures {
                         .is(seconds(at, now)));
     }
 
-    private void certificates(Sheet sheet, Instant now) {
+    private void certificates(MetricWriter sheet, Instant now) {
         List<CertificateTerm> terms = sources.certificates().get();
         if (terms.isEmpty()) {
             return;
         }
-        Sheet.Gauge remaining = sheet.gauge(
+        MetricWriter.Gauge remaining = sheet.gauge(
                 "likewise_certificate_remaining_seconds",
                 "How long a certificate still holds that this node shows to others; below 0 once it has ended.");
-        Sheet.Gauge lifetime = sheet.gauge(
+        MetricWriter.Gauge lifetime = sheet.gauge(
                 "likewise_certificate_lifetime_seconds",
                 "How long such a certificate holds from its first to its last moment.");
         for (CertificateTerm term : terms) {

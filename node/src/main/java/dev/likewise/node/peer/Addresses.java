@@ -5,24 +5,38 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 
-/** Addresses as text, {@code host:port}, an IPv6 address in brackets. */
-final class Addresses {
+/** Addresses as text: {@code host:port}, with IPv6 addresses in brackets. */
+public final class Addresses {
     private static final int PORT_MAX = 65_535;
 
     private Addresses() {}
 
     static String text(SocketAddress address) {
-        if (!(address instanceof InetSocketAddress inet) || inet.isUnresolved()) {
-            return String.valueOf(address);
+        return address instanceof InetSocketAddress inet && !inet.isUnresolved()
+                ? text(inet.getAddress().getHostAddress(), inet.getPort())
+                : String.valueOf(address);
+    }
+
+    private static String text(String host, int port) {
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** An address for other machines. Replaces a wildcard by this machine's name, the best guess there is. */
+    public static String advertised(InetSocketAddress address) {
+        if (!address.getAddress().isAnyLocalAddress()) {
+            return text(address);
         }
-        String host = inet.getAddress().getHostAddress();
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + inet.getPort();
+        try {
+            return text(InetAddress.getLocalHost().getHostName(), address.getPort());
+        } catch (UnknownHostException e) {
+            return text(InetAddress.getLoopbackAddress().getHostAddress(), address.getPort());
+        }
     }
 
     /**
-     * Looks an address up. Blocks as long as the system's resolver does, so not for an event loop.
+     * Looks an address up. Blocks as long as the system's resolver, so do not call it on an event loop.
      *
-     * @throws UnknownHostException if the name is not known or the text is not {@code host:port}
+     * @throws UnknownHostException if the name is unknown or the text is not {@code host:port}
      */
     static InetSocketAddress resolve(String address) throws UnknownHostException {
         int colon = address.lastIndexOf(':');

@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.replication.proto.Frame;
-import dev.likewise.replication.wire.RecordEdges;
+import dev.likewise.replication.wire.RecordRegisters;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -81,7 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (message instanceof Frame frame) {
-            edgesIn += edges(frame);
+            edgesIn += registers(frame);
             table.received(this, frame);
         } else if (message instanceof Garbled garbled) {
             if (garbled.http()) {
@@ -127,14 +127,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (!channel.isWritable() || faults.heldBytes() > settings.writeBytesMax()) {
             droppedFrames++;
         } else {
-            edgesOut += edges(frame);
+            edgesOut += registers(frame);
             channel.write(frame);
             table.written(this);
         }
     }
 
-    private static int edges(Frame frame) {
-        return frame.hasRecords() ? RecordEdges.count(frame.getRecords()) : 0;
+    private static int registers(Frame frame) {
+        return frame.hasRecords() ? RecordRegisters.count(frame.getRecords()) : 0;
     }
 
     void flush() {
@@ -227,12 +227,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return droppedFrames;
     }
 
-    /** Edges in records that came. */
+    /** Registers in records that came. */
     long edgesIn() {
         return edgesIn;
     }
 
-    /** Edges in records that were written. */
+    /** Registers in records that were written. */
     long edgesOut() {
         return edgesOut;
     }

@@ -21,8 +21,8 @@ final class FaultHandler extends ChannelDuplexHandler {
     private final String dialled;
     private final long heldBytesMax;
     private ChannelHandlerContext ctx;
-    private FaultLane in;
-    private FaultLane out;
+    private FaultQueue in;
+    private FaultQueue out;
     private String node;
     private boolean bornCut;
 
@@ -40,8 +40,8 @@ final class FaultHandler extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         ctx = context;
-        in = new FaultLane(ctx.executor(), random, this::faultIn, new Inwards(), heldBytesMax);
-        out = new FaultLane(ctx.executor(), random, this::faultOut, new Outwards(), heldBytesMax);
+        in = new FaultQueue(ctx.executor(), random, this::faultIn, new Inwards(), heldBytesMax);
+        out = new FaultQueue(ctx.executor(), random, this::faultOut, new Outwards(), heldBytesMax);
     }
 
     private LinkFault faultIn() {
@@ -139,7 +139,7 @@ final class FaultHandler extends ChannelDuplexHandler {
         return node;
     }
 
-    private final class Inwards implements FaultLane.Exit {
+    private final class Inwards implements FaultQueue.Exit {
         @Override
         public void pass(Object message, ChannelPromise promise) {
             ctx.fireChannelRead(message);
@@ -151,7 +151,7 @@ final class FaultHandler extends ChannelDuplexHandler {
         }
     }
 
-    private final class Outwards implements FaultLane.Exit {
+    private final class Outwards implements FaultQueue.Exit {
         @Override
         public void pass(Object message, ChannelPromise promise) {
             ctx.write(message, promise);

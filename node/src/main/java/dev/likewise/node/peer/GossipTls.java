@@ -1,10 +1,8 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.files.FileWatch;
-import dev.likewise.node.files.WatchedFiles;
-import dev.likewise.node.tls.CertificateTerm;
-import dev.likewise.node.tls.TlsFilesException;
-import dev.likewise.node.tls.TlsKeyPair;
+import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair;
+import dev.likewise.node.security.WatchedFiles;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -33,12 +31,12 @@ final class GossipTls implements AutoCloseable {
 
     private final GossipTlsFiles files;
     private final WatchedFiles<Contexts> contexts;
-    private final FileWatch watch;
+    private final WatchedFiles.Poller watch;
 
     private GossipTls(GossipTlsFiles files) throws IOException {
         this.files = files;
         this.contexts = new WatchedFiles<>(files.paths(), () -> read(files));
-        this.watch = new FileWatch("likewise-gossip-tls", files.own().checkMillis(), List.of(contexts));
+        this.watch = new WatchedFiles.Poller("likewise-gossip-tls", files.own().checkMillis(), List.of(contexts));
     }
 
     /**
@@ -53,13 +51,13 @@ final class GossipTls implements AutoCloseable {
     /**
      * Reads the files only. Blocks.
      *
-     * @throws TlsFilesException if one cannot be used
+     * @throws IOException if one cannot be used
      */
-    static void requireUsable(GossipTlsFiles files) throws TlsFilesException {
+    static void requireUsable(GossipTlsFiles files) throws IOException {
         read(files);
     }
 
-    private static Contexts read(GossipTlsFiles files) throws TlsFilesException {
+    private static Contexts read(GossipTlsFiles files) throws IOException {
         TlsKeyPair pair = TlsKeyPair.read(files.own());
         X509Certificate own = pair.chain()[0];
         if (!files.self().regionOf(own).equals(Optional.of(files.self().region()))) {

@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.tls.PemFile;
-import dev.likewise.node.tls.TlsFiles;
+import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
 

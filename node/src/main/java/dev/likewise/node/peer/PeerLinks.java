@@ -4,11 +4,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PeerStatus;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.config.ListenException;
-import dev.likewise.node.config.Settings;
-import dev.likewise.node.tls.CertificateTerm;
+import dev.likewise.node.security.CertificateTerm;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
-import dev.likewise.replication.link.LinkStatus;
+import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.replica.Now;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -144,7 +143,7 @@ public final class PeerLinks implements Retirements {
                 .bind(settings.bind())
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new ListenException(Settings.GOSSIP, settings.bind(), bound.cause());
+            throw new ListenException("gossip", settings.bind(), bound.cause());
         }
         return bound.channel();
     }

@@ -1,9 +1,10 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.replication.replica.LaneSettings;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.ReplicaSettings;
-import dev.likewise.replication.replica.SnapshotSettings;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
@@ -57,6 +58,17 @@ public record PeerSettings(
         }
     }
 
+    /** The settings of a node. */
+    public static PeerSettings of(NodeConfig config) {
+        Optional<GossipTlsFiles> tls = config.settings().tls()
+                .gossip()
+                .map(own -> new GossipTlsFiles(
+                        own,
+                        config.settings().tls().gossipAuthorities().orElseThrow(),
+                        new CertifiedRegion(config.cluster(), config.region())));
+        return standard(config.settings().node().gossip(), tls, config.placement(), config.replica());
+    }
+
     /**
      * The settings in production. What may wait for one peer is what the protocol may have under way, so that only a peer
      * that does not acknowledge, or one whose resends pile up, loses frames: for each shard a window, a pull, the chunks of
@@ -68,7 +80,7 @@ public record PeerSettings(
         long aShard = (long) Math.max(replica.windowBytes(), replica.recordBytes())
                 + Math.max(replica.pullBytes(), replica.recordBytes())
                 + (long) replica.snapshots().windowChunks() * SnapshotSettings.CHUNK_BYTES
-                + (long) LaneSettings.ROW_BYTES * replica.lane().subjectsMax();
+                + (long) CountLaneSettings.ROW_BYTES * replica.lane().subjectsMax();
         long underWay = Math.min(WRITE_BYTES_MAX, placement.shards() * aShard + FRAME_BYTES_MAX);
         return new PeerSettings(
                 bind,

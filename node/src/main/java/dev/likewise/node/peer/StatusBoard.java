@@ -3,7 +3,7 @@ package dev.likewise.node.peer;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.PeerStatus;
 import dev.likewise.node.peer.TrafficTotals.Traffic;
-import dev.likewise.replication.link.LinkStatus;
+import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.replica.ShardView;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package dev.likewise.node.peer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Bytes and edges of connections that have ended, by node, so that a link's counters never fall. On the gossip event loop. */
+/** Bytes and registers of connections that have ended, by node, so that a link's counters never fall. On the gossip event loop. */
 final class TrafficTotals {
-    /** Bytes, and edges in records, each way. */
+    /** Bytes, and registers in records, each way. */
     record Traffic(long bytesIn, long bytesOut, long edgesIn, long edgesOut) {
         static final Traffic NONE = new Traffic(0, 0, 0, 0);
 

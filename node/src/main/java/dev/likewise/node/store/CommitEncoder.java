@@ -1,18 +1,18 @@
 package dev.likewise.node.store;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Receipt;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.MemberRowWrite;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.StageWrite;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.MemberRowWrite;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.NavigableMap;
 
@@ -30,7 +30,7 @@ final class CommitEncoder {
 
     void add(Commit commit) {
         int shard = commit.shard();
-        commit.edges().forEach(write -> addEdge(shard, write));
+        commit.registers().forEach(write -> addEdge(shard, write));
         // Behind the rows that follow from the registers: the later entry of a batch wins.
         commit.memberRows().forEach(this::addMemberRow);
         commit.columns().forEach((subject, columns) -> addColumns(shard, subject, columns));
@@ -46,19 +46,19 @@ final class CommitEncoder {
         table.add(batch, receipts, wallMillis, numbers);
     }
 
-    private void addEdge(int shard, EdgeWrite write) {
-        Keys.edge(batch.key(), shard, write.key());
+    private void addEdge(int shard, RegisterWrite write) {
+        Keys.register(batch.key(), shard, write.key());
         if (write.after().isNone()) {
             batch.delete(Family.EDGES);
         } else {
             RegisterCodec.write(batch.value(), write.after(), numbers);
             batch.put(Family.EDGES);
         }
-        moveMember(write.key(), write.before().edge(), write.after().edge());
+        moveMember(write.key(), write.before().register(), write.after().register());
         moveTombstone(shard, write);
     }
 
-    private void moveMember(EdgeKey key, Edge before, Edge after) {
+    private void moveMember(RegisterKey key, Register before, Register after) {
         HybridTimestamp left = before.since();
         HybridTimestamp entered = after.since();
         boolean stays = before.present() && after.present() && left.equals(entered);
@@ -81,23 +81,23 @@ final class CommitEncoder {
         }
     }
 
-    private void moveTombstone(int shard, EdgeWrite write) {
-        Register before = write.before();
-        Register after = write.after();
+    private void moveTombstone(int shard, RegisterWrite write) {
+        StoredRegister before = write.before();
+        StoredRegister after = write.after();
         // Even if both are the same row: the later entry of a batch wins.
-        if (before.edge().isTombstone()) {
+        if (before.register().isTombstone()) {
             tombstoneKey(shard, write.key(), before);
             batch.delete(Family.TOMBSTONES);
         }
-        if (after.edge().isTombstone()) {
+        if (after.register().isTombstone()) {
             tombstoneKey(shard, write.key(), after);
             batch.put(Family.TOMBSTONES, NO_VALUE);
         }
     }
 
-    private void tombstoneKey(int shard, EdgeKey key, Register register) {
-        int origin = numbers.applyAsInt(register.edge().stamp().replica());
-        Keys.tombstone(batch.key(), shard, origin, register.tombstoneSeq(), key);
+    private void tombstoneKey(int shard, RegisterKey key, StoredRegister stored) {
+        int origin = numbers.applyAsInt(stored.register().stamp().replica());
+        Keys.tombstone(batch.key(), shard, origin, stored.tombstoneSeq(), key);
     }
 
     private void addColumns(int shard, Subject subject, NavigableMap<ReplicaId, PnCounter> columns) {

@@ -3,7 +3,8 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.replication.store.StoreException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ final class DataDirectory {
         Path unfinished = dir.resolve(UNFINISHED);
         try {
             Files.createDirectories(unfinished);
-            try (Database database = openLocked(unfinished, StoreOptions.DEFAULT, true)) {
+            try (Database database = openLocked(unfinished, StoreSettings.DEFAULT, true)) {
                 database.write(firstRows(database, identity, members));
                 database.sync();
             }
@@ -140,7 +141,7 @@ final class DataDirectory {
     }
 
     /** Opens what is there, whatever cluster it is of. */
-    Database open(StoreOptions options) {
+    Database open(StoreSettings options) {
         if (!holdsStore()) {
             throw new StoreRefusedException("no store in " + dir + ": it has to be created first");
         }
@@ -159,7 +160,7 @@ final class DataDirectory {
         }
     }
 
-    private String notOpened(RocksDBException e, StoreOptions options) {
+    private String notOpened(RocksDBException e, StoreSettings options) {
         if (WritePath.isNoSpace(e)) {
             return "no space left in " + dir + " to open the store: free " + mebibytes(options.writeBufferBytes())
                     + " and try again; nothing is lost";
@@ -168,7 +169,7 @@ final class DataDirectory {
                 + "): check the disk; only if what is on it is damaged, set the directory aside and let the node start over";
     }
 
-    private static Database openLocked(Path path, StoreOptions options, boolean create) throws RocksDBException {
+    private static Database openLocked(Path path, StoreSettings options, boolean create) throws RocksDBException {
         try {
             return Database.open(path, options, create);
         } catch (RocksDBException e) {

@@ -1,6 +1,7 @@
 package dev.likewise.node.store;
 
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -79,7 +80,7 @@ final class Database implements Wal, AutoCloseable {
      *
      * @param create whether to make what is missing; otherwise that is an error
      */
-    static Database open(Path dir, StoreOptions options, boolean create) throws RocksDBException {
+    static Database open(Path dir, StoreSettings options, boolean create) throws RocksDBException {
         NativeStack natives = new NativeStack();
         try {
             Tuning tuning = new Tuning(natives, options);

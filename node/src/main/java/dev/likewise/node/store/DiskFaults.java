@@ -1,7 +1,7 @@
 package dev.likewise.node.store;
 
-import dev.likewise.node.api.DiskFault;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;

@@ -1,18 +1,18 @@
 package dev.likewise.node.store;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.ReceiptKey;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Tombstone;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader.Tombstone;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * The keys of all families. Integers are big-endian. An id that something follows ends with a zero byte, which no id
- * holds, so that the order of keys is the order of {@link Subject} and {@link EdgeKey}; a length in front would sort
+ * holds, so that the order of keys is the order of {@link Subject} and {@link RegisterKey}; a length in front would sort
  * short ids first.
  */
 final class Keys {
@@ -35,12 +35,12 @@ final class Keys {
         return name.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** {@code edges}: shard, relation, subject, member. */
-    static ByteWriter edge(ByteWriter out, int shard, EdgeKey key) {
+    /** {@code registers}: shard, relation, subject, member. */
+    static ByteWriter register(ByteWriter out, int shard, RegisterKey key) {
         return subject(out, shard, key.subject()).id(key.member());
     }
 
-    /** The front of all keys of one subject in {@code edges} and {@code columns}. */
+    /** The front of all keys of one subject in {@code registers} and {@code columns}. */
     static ByteWriter subject(ByteWriter out, int shard, Subject subject) {
         return subject(shard(out, shard), subject);
     }
@@ -50,7 +50,7 @@ final class Keys {
         return out.u16(shard);
     }
 
-    /** The front of all keys of one relation in {@code edges} and {@code columns}, in one shard. */
+    /** The front of all keys of one relation in {@code registers} and {@code columns}, in one shard. */
     static ByteWriter relation(ByteWriter out, int shard, int relation) {
         return shard(out, shard).u8(relation);
     }
@@ -60,7 +60,7 @@ final class Keys {
     }
 
     /** {@code members}: member, relation, time inverted, subject. */
-    static ByteWriter member(ByteWriter out, EdgeKey key, HybridTimestamp time) {
+    static ByteWriter member(ByteWriter out, RegisterKey key, HybridTimestamp time) {
         Subject subject = key.subject();
         return memberList(out, key.member(), subject.relation())
                 .u64(~time.packed())
@@ -97,7 +97,7 @@ final class Keys {
     }
 
     /** {@code tombstones}: shard, replica number, seq, relation, subject, member. */
-    static ByteWriter tombstone(ByteWriter out, int shard, int replica, long seq, EdgeKey key) {
+    static ByteWriter tombstone(ByteWriter out, int shard, int replica, long seq, RegisterKey key) {
         return subject(log(out, shard, replica, seq), key.subject()).id(key.member());
     }
 
@@ -131,11 +131,11 @@ final class Keys {
         return shard(out.raw(SHARDS), shard);
     }
 
-    /** Reads a key of {@code edges}. */
-    static EdgeKey edge(byte[] key) {
+    /** Reads a key of {@code registers}. */
+    static RegisterKey register(byte[] key) {
         ByteReader in = new ByteReader(key);
         in.u16();
-        return new EdgeKey(subject(in), in.lastId());
+        return new RegisterKey(subject(in), in.lastId());
     }
 
     /** Reads a key of {@code tombstones}. */
@@ -144,7 +144,7 @@ final class Keys {
         in.u16();
         in.u32();
         long seq = in.u64();
-        return new Tombstone(seq, new EdgeKey(subject(in), in.lastId()));
+        return new Tombstone(seq, new RegisterKey(subject(in), in.lastId()));
     }
 
     /** Reads the subject of a key of {@code columns}. */

@@ -3,7 +3,7 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.ShardState;
+import dev.likewise.replication.store.ShardState;
 
 /** Reads the rows of {@code meta}. Safe for any thread. */
 final class Meta {

@@ -5,6 +5,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.TapOutcome;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
@@ -16,8 +17,8 @@ import java.util.function.ToIntFunction;
 final class ReceiptCodec {
     private static final int VERSION = 1;
     /** By their numbers on disk. */
-    private static final List<Receipt.Kind> KINDS =
-            List.of(Receipt.Kind.CHANGED, Receipt.Kind.UNCHANGED, Receipt.Kind.SUPERSEDED, Receipt.Kind.NOT_LIKED);
+    private static final List<TapOutcome.Kind> KINDS =
+            List.of(TapOutcome.Kind.CHANGED, TapOutcome.Kind.UNCHANGED, TapOutcome.Kind.SUPERSEDED, TapOutcome.Kind.NOT_LIKED);
 
     private static final int LIKED = 1;
     private static final int HAS_VERSION = 2;
@@ -25,11 +26,12 @@ final class ReceiptCodec {
     private ReceiptCodec() {}
 
     static void write(ByteWriter out, Receipt receipt, ToIntFunction<ReplicaId> numbers) {
-        boolean hasVersion = !receipt.version().equals(Stamp.NEVER);
-        out.u8(VERSION).u64(receipt.fingerprint()).u8(KINDS.indexOf(receipt.kind()));
-        out.u8((receipt.liked() ? LIKED : 0) | (hasVersion ? HAS_VERSION : 0)).zigzag(receipt.count());
+        TapOutcome outcome = receipt.outcome();
+        boolean hasVersion = !outcome.version().equals(Stamp.NEVER);
+        out.u8(VERSION).u64(receipt.fingerprint()).u8(KINDS.indexOf(outcome.kind()));
+        out.u8((outcome.liked() ? LIKED : 0) | (hasVersion ? HAS_VERSION : 0)).zigzag(outcome.count());
         if (hasVersion) {
-            Stamp stamp = receipt.version();
+            Stamp stamp = outcome.version();
             out.u64(stamp.time().packed()).varint(numbers.applyAsInt(stamp.replica()));
         }
     }
@@ -41,17 +43,17 @@ final class ReceiptCodec {
             throw new IllegalArgumentException("version " + version + " (expected: " + VERSION + ")");
         }
         long fingerprint = in.u64();
-        Receipt.Kind kind = kind(in.u8());
+        TapOutcome.Kind kind = kind(in.u8());
         int flags = in.u8();
         long count = in.zigzag();
         Stamp stamp = (flags & HAS_VERSION) == 0
                 ? Stamp.NEVER
                 : new Stamp(new HybridTimestamp(in.u64()), replicas.apply(in.smallVarint()));
         in.end();
-        return new Receipt(user, key, fingerprint, kind, (flags & LIKED) != 0, stamp, count);
+        return new Receipt(user, key, fingerprint, new TapOutcome(kind, (flags & LIKED) != 0, stamp, count));
     }
 
-    private static Receipt.Kind kind(int number) {
+    private static TapOutcome.Kind kind(int number) {
         if (number >= KINDS.size()) {
             throw new IllegalArgumentException("kind " + number + " (expected: 0 to " + (KINDS.size() - 1) + ")");
         }

@@ -1,7 +1,7 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * The value of a row of {@code edges}: time (8 bytes), the writer's number (varint), flags (1 byte), then, if flagged, since when
+ * The value of a row of {@code registers}: time (8 bytes), the writer's number (varint), flags (1 byte), then, if flagged, since when
  * it is so (8 bytes; else as the time) and the credits (count, then number and zigzag amount each), and for a tombstone the seq of its record (varint). Credits are
- * left out when they are what nearly all edges have: none for an absent edge, the writer's +1 for a present one.
+ * left out when they are what nearly all registers have: none for an absent register, the writer's +1 for a present one.
  */
 final class RegisterCodec {
     private static final int PRESENT = 1;
@@ -22,30 +22,30 @@ final class RegisterCodec {
 
     private RegisterCodec() {}
 
-    /** Writes a register that is not {@link Register#NONE}. */
-    static ByteWriter write(ByteWriter out, Register register, ToIntFunction<ReplicaId> numbers) {
-        Edge edge = register.edge();
-        Stamp stamp = edge.stamp();
-        boolean plain = edge.present()
-                ? edge.credits().isOnly(stamp.replica())
-                : edge.credits().isEmpty();
+    /** Writes a register that is not {@link StoredRegister#NONE}. */
+    static ByteWriter write(ByteWriter out, StoredRegister stored, ToIntFunction<ReplicaId> numbers) {
+        Register register = stored.register();
+        Stamp stamp = register.stamp();
+        boolean plain = register.present()
+                ? register.credits().isOnly(stamp.replica())
+                : register.credits().isEmpty();
         out.u64(stamp.time().packed()).varint(numbers.applyAsInt(stamp.replica()));
-        boolean repeated = !edge.since().equals(stamp.time());
-        out.u8((edge.present() ? PRESENT : 0) | (plain ? 0 : EXPLICIT_CREDITS) | (repeated ? SINCE : 0));
+        boolean repeated = !register.since().equals(stamp.time());
+        out.u8((register.present() ? PRESENT : 0) | (plain ? 0 : EXPLICIT_CREDITS) | (repeated ? SINCE : 0));
         if (repeated) {
-            out.u64(edge.since().packed());
+            out.u64(register.since().packed());
         }
         if (!plain) {
-            out.varint(edge.credits().size());
-            edge.credits()
+            out.varint(register.credits().size());
+            register.credits()
                     .forEach((replica, amount) ->
                             out.varint(numbers.applyAsInt(replica)).zigzag(amount));
         }
-        return edge.present() ? out : out.varint(register.tombstoneSeq());
+        return register.present() ? out : out.varint(stored.tombstoneSeq());
     }
 
     /** Reads one. */
-    static Register read(byte[] value, IntFunction<ReplicaId> replicas) {
+    static StoredRegister read(byte[] value, IntFunction<ReplicaId> replicas) {
         ByteReader in = new ByteReader(value);
         HybridTimestamp time = new HybridTimestamp(in.u64());
         ReplicaId writer = replicas.apply(in.smallVarint());
@@ -58,7 +58,7 @@ final class RegisterCodec {
         Credits credits = (flags & EXPLICIT_CREDITS) != 0 ? readCredits(in, replicas) : plain(present, writer);
         long seq = present ? 0 : in.varint();
         in.end();
-        return new Register(new Edge(new Stamp(time, writer), present, credits, since), seq);
+        return new StoredRegister(new Register(new Stamp(time, writer), present, credits, since), seq);
     }
 
     private static Credits plain(boolean present, ReplicaId writer) {

@@ -1,12 +1,12 @@
 package dev.likewise.node.store;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardState;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -64,10 +64,10 @@ final class RocksMoment implements ShardMoment {
     }
 
     @Override
-    public List<KeyedRegister> registers(Optional<EdgeKey> after, int limit) {
+    public List<KeyedRegister> registers(Optional<RegisterKey> after, int limit) {
         byte[] shardFront = Keys.shard(writer(), shard).toBytes();
         // The smallest key behind a key is that key and a zero byte.
-        byte[] from = after.map(key -> Keys.edge(writer(), shard, key).u8(0).toBytes())
+        byte[] from = after.map(key -> Keys.register(writer(), shard, key).u8(0).toBytes())
                 .orElse(shardFront);
         return registers(from, Keys.after(shardFront), limit);
     }
@@ -77,32 +77,34 @@ final class RocksMoment implements ShardMoment {
         byte[] front = Keys.subject(writer(), shard, subject).toBytes();
         byte[] from = after.isEmpty()
                 ? front
-                : Keys.edge(writer(), shard, new EdgeKey(subject, after)).u8(0).toBytes();
+                : Keys.register(writer(), shard, new RegisterKey(subject, after))
+                        .u8(0)
+                        .toBytes();
         return registers(from, Keys.after(front), limit);
     }
 
     private List<KeyedRegister> registers(byte[] from, byte[] to, int limit) {
         List<KeyedRegister> rows = new ArrayList<>();
         pin.scan(Family.EDGES, from, to, (key, value) -> {
-            EdgeKey edge = Rows.decode(Family.EDGES, key, () -> Keys.edge(key));
-            rows.add(new KeyedRegister(edge, register(key, value)));
+            RegisterKey register = Rows.decode(Family.EDGES, key, () -> Keys.register(key));
+            rows.add(new KeyedRegister(register, register(key, value)));
             return rows.size() < limit;
         });
         return rows;
     }
 
     @Override
-    public List<Register> registers(List<EdgeKey> keys) {
-        List<Register> registers = new ArrayList<>(keys.size());
-        for (EdgeKey key : keys) {
-            byte[] row = Keys.edge(writer(), shard, key).toBytes();
+    public List<StoredRegister> registers(List<RegisterKey> keys) {
+        List<StoredRegister> registers = new ArrayList<>(keys.size());
+        for (RegisterKey key : keys) {
+            byte[] row = Keys.register(writer(), shard, key).toBytes();
             byte[] value = pin.get(Family.EDGES, row);
-            registers.add(value == null ? Register.NONE : register(row, value));
+            registers.add(value == null ? StoredRegister.NONE : register(row, value));
         }
         return registers;
     }
 
-    private Register register(byte[] key, byte[] value) {
+    private StoredRegister register(byte[] key, byte[] value) {
         return Rows.decode(Family.EDGES, key, () -> RegisterCodec.read(value, replicas::replica));
     }
 

@@ -6,11 +6,13 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
-import dev.likewise.node.runtime.LedgerStore;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.engine.LedgerStore;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -45,7 +47,7 @@ public final class RocksNodeStore implements LedgerStore {
     private final List<RocksShardReader> readers;
     private final Map<Family, Integer> familyNumbers = new EnumMap<>(Family.class);
 
-    private RocksNodeStore(DataDirectory directory, Database database, StoreOptions options) {
+    private RocksNodeStore(DataDirectory directory, Database database, StoreSettings options) {
         this.directory = directory;
         this.database = database;
         this.writeBufferBytes = options.writeBufferBytes();
@@ -82,24 +84,24 @@ public final class RocksNodeStore implements LedgerStore {
      * @throws StoreRefusedException if there is a store already, or the directory is in use
      * @throws StoreException if the disk fails
      */
-    public static RocksNodeStore create(Path dir, StoreIdentity identity, StoreOptions options) {
+    public static RocksNodeStore create(Path dir, StoreIdentity identity, StoreSettings options) {
         return create(dir, identity, MemberTable.EMPTY, options);
     }
 
-    /** As {@link #create(Path, StoreIdentity, StoreOptions)}, with members that are known. */
-    public static RocksNodeStore create(Path dir, StoreIdentity identity, MemberTable members, StoreOptions options) {
+    /** As {@link #create(Path, StoreIdentity, StoreSettings)}, with members that are known. */
+    public static RocksNodeStore create(Path dir, StoreIdentity identity, MemberTable members, StoreSettings options) {
         new DataDirectory(dir).create(identity, members);
         return open(dir, options);
     }
 
     /**
      * Opens a store of any cluster; {@link #identity} tells of which. Blocks; after a crash for as long as it takes to
-     * read the WAL, see {@link StoreOptions#walBytesMax}.
+     * read the WAL, see {@link StoreSettings#walBytesMax}.
      *
      * @throws StoreRefusedException if there is none, or it is in use, or of another version
      * @throws StoreException if the disk fails
      */
-    public static RocksNodeStore open(Path dir, StoreOptions options) {
+    public static RocksNodeStore open(Path dir, StoreSettings options) {
         return open(new DataDirectory(dir), options);
     }
 
@@ -109,11 +111,11 @@ public final class RocksNodeStore implements LedgerStore {
      * @throws StoreRefusedException if there is none, or it is in use, or of another version
      * @throws StoreException if the disk fails
      */
-    public static RocksNodeStore openUnfinished(Path dir, StoreOptions options) {
+    public static RocksNodeStore openUnfinished(Path dir, StoreSettings options) {
         return open(DataDirectory.unfinished(dir), options);
     }
 
-    private static RocksNodeStore open(DataDirectory directory, StoreOptions options) {
+    private static RocksNodeStore open(DataDirectory directory, StoreSettings options) {
         Database database = directory.open(options);
         try {
             return new RocksNodeStore(directory, database, options);
@@ -126,11 +128,11 @@ public final class RocksNodeStore implements LedgerStore {
     /**
      * Opens a store of a certain cluster.
      *
-     * @throws StoreRefusedException as {@link #open(Path, StoreOptions)}, or if it is of another cluster, or of one with
+     * @throws StoreRefusedException as {@link #open(Path, StoreSettings)}, or if it is of another cluster, or of one with
      *     other shards or spread
      * @throws StoreException if the disk fails
      */
-    public static RocksNodeStore open(Path dir, String cluster, ShardPlacement placement, StoreOptions options) {
+    public static RocksNodeStore open(Path dir, String cluster, ShardPlacement placement, StoreSettings options) {
         RocksNodeStore store = open(dir, options);
         try {
             store.directory.requireCluster(store.identity, cluster, placement);
@@ -146,7 +148,7 @@ public final class RocksNodeStore implements LedgerStore {
      *
      * @throws StoreException if it has not, or does not
      */
-    public static void requireRoom(Path dir, StoreOptions options) {
+    public static void requireRoom(Path dir, StoreSettings options) {
         new DataDirectory(dir).tryOut(options.writeBufferBytes());
     }
 
@@ -176,12 +178,13 @@ public final class RocksNodeStore implements LedgerStore {
         if (commits.isEmpty() && answered.isEmpty()) {
             return;
         }
-        int edges = commits.stream().mapToInt(commit -> commit.edges().size()).sum();
-        CommitEncoder encoder = new CommitEncoder(batch(edges * BYTES_PER_EDGE), replicas);
+        int registers =
+                commits.stream().mapToInt(commit -> commit.registers().size()).sum();
+        CommitEncoder encoder = new CommitEncoder(batch(registers * BYTES_PER_EDGE), replicas);
         for (Commit commit : commits) {
             Objects.checkIndex(commit.shard(), shards());
             encoder.add(commit);
-            commit.edges().forEach(write -> sparse.add(write.key().subject()));
+            commit.registers().forEach(write -> sparse.add(write.key().subject()));
         }
         if (!answered.isEmpty()) {
             encoder.add(receipts, answered, wallMillis);
@@ -209,6 +212,11 @@ public final class RocksNodeStore implements LedgerStore {
         return writes.health();
     }
 
+    @Override
+    public boolean needsReopen() {
+        return writes.health() == StoreHealth.NEEDS_REOPEN;
+    }
+
     /**
      * Tries whether the store could be opened again, were it closed now: there has to be room for what would be written
      * then, and a file beside the database has to be writable durably. On a full or failing disk opening fails, and then
@@ -216,6 +224,7 @@ public final class RocksNodeStore implements LedgerStore {
      *
      * @throws StoreException if it could not, as far as that can be told
      */
+    @Override
     public void requireReopenable() {
         faults.requireReopenable();
         directory.tryOut(Math.max(writeBufferBytes, database.memtableBytes()));
@@ -226,6 +235,7 @@ public final class RocksNodeStore implements LedgerStore {
      *
      * @throws StoreException if it does not; {@link #health} says whether it may later
      */
+    @Override
     public void probe() {
         BatchWriter batch = batch(Keys.CAPACITY);
         batch.key().raw(Keys.IDENTITY);

@@ -1,18 +1,18 @@
 package dev.likewise.node.store;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.LogExtent;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StagedSnapshot;
-import dev.likewise.replication.port.StoredRecord;
-import dev.likewise.replication.port.Tombstone;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
+import dev.likewise.replication.store.ShardReader.Tombstone;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,33 +38,33 @@ final class RocksShardReader implements ShardReader {
     }
 
     @Override
-    public List<Register> registers(List<EdgeKey> keys) {
+    public List<StoredRegister> registers(List<RegisterKey> keys) {
         database.requireOpen();
-        List<Register> registers = new ArrayList<>(keys.size());
+        List<StoredRegister> registers = new ArrayList<>(keys.size());
         ByteWriter writer = writer();
-        for (EdgeKey key : keys) {
-            byte[] row = Keys.edge(writer.clear(), shard, key).toBytes();
+        for (RegisterKey key : keys) {
+            byte[] row = Keys.register(writer.clear(), shard, key).toBytes();
             byte[] value = sparse.mayHold(key.subject()) ? database.get(Family.EDGES, row) : null;
-            registers.add(value == null ? Register.NONE : register(row, value));
+            registers.add(value == null ? StoredRegister.NONE : register(row, value));
         }
         return registers;
     }
 
     @Override
-    public Register registerInMemory(EdgeKey key) {
+    public StoredRegister registerInMemory(RegisterKey key) {
         database.requireOpen();
         if (!sparse.mayHold(key.subject())) {
-            return Register.NONE;
+            return StoredRegister.NONE;
         }
-        byte[] row = Keys.edge(writer(), shard, key).toBytes();
+        byte[] row = Keys.register(writer(), shard, key).toBytes();
         Database.Peek peek = database.peek(Family.EDGES, row);
         if (!peek.isKnown()) {
             return null;
         }
-        return peek.value() == null ? Register.NONE : register(row, peek.value());
+        return peek.value() == null ? StoredRegister.NONE : register(row, peek.value());
     }
 
-    private Register register(byte[] key, byte[] value) {
+    private StoredRegister register(byte[] key, byte[] value) {
         return Rows.decode(Family.EDGES, key, () -> RegisterCodec.read(value, replicas::replica));
     }
 
@@ -91,18 +91,18 @@ final class RocksShardReader implements ShardReader {
     }
 
     @Override
-    public void forEachRegister(BiConsumer<EdgeKey, Register> visitor) {
+    public void forEachRegister(BiConsumer<RegisterKey, StoredRegister> visitor) {
         visitRegisters(Keys.shard(writer(), shard).toBytes(), true, visitor);
     }
 
     @Override
-    public void forEachRegisterOf(Subject subject, BiConsumer<EdgeKey, Register> visitor) {
+    public void forEachRegisterOf(Subject subject, BiConsumer<RegisterKey, StoredRegister> visitor) {
         visitRegisters(Keys.subject(writer(), shard, subject).toBytes(), false, visitor);
     }
 
-    private void visitRegisters(byte[] prefix, boolean once, BiConsumer<EdgeKey, Register> visitor) {
+    private void visitRegisters(byte[] prefix, boolean once, BiConsumer<RegisterKey, StoredRegister> visitor) {
         scan(Family.EDGES, prefix, once, (row, value) -> {
-            EdgeKey key = Rows.decode(Family.EDGES, row, () -> Keys.edge(row));
+            RegisterKey key = Rows.decode(Family.EDGES, row, () -> Keys.register(row));
             visitor.accept(key, register(row, value));
             return true;
         });
@@ -114,13 +114,15 @@ final class RocksShardReader implements ShardReader {
         // The smallest key behind a key is that key and a zero byte.
         byte[] from = after.isEmpty()
                 ? prefix
-                : Keys.edge(writer(), shard, new EdgeKey(subject, after)).u8(0).toBytes();
+                : Keys.register(writer(), shard, new RegisterKey(subject, after))
+                        .u8(0)
+                        .toBytes();
         List<PresentMember> members = new ArrayList<>();
         database.scan(Family.EDGES, from, Keys.after(prefix), false, (row, value) -> {
-            Edge edge = register(row, value).edge();
-            if (edge.present()) {
-                EdgeKey key = Rows.decode(Family.EDGES, row, () -> Keys.edge(row));
-                members.add(new PresentMember(key.member(), edge));
+            Register register = register(row, value).register();
+            if (register.present()) {
+                RegisterKey key = Rows.decode(Family.EDGES, row, () -> Keys.register(row));
+                members.add(new PresentMember(key.member(), register));
             }
             return members.size() < limit;
         });

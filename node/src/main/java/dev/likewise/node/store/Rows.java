@@ -1,6 +1,6 @@
 package dev.likewise.node.store;
 
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.Supplier;

@@ -28,8 +28,8 @@ final class SparseRelations {
             for (int relation : RELATIONS) {
                 byte[] from = Keys.relation(writer.clear(), shard, relation).toBytes();
                 database.scan(Family.EDGES, from, Keys.after(from), true, (row, value) -> {
-                    sparse.add(
-                            Rows.decode(Family.EDGES, row, () -> Keys.edge(row)).subject());
+                    sparse.add(Rows.decode(Family.EDGES, row, () -> Keys.register(row))
+                            .subject());
                     return true;
                 });
             }

@@ -1,6 +1,6 @@
 package dev.likewise.node.store;
 
-import dev.likewise.replication.port.StagedSnapshot;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
 import java.util.Optional;
 
 /** Sees the rows of {@code stage} of one shard and tells which chunks there are. */

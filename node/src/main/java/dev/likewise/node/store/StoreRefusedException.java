@@ -1,6 +1,6 @@
 package dev.likewise.node.store;
 
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 
 /**
  * A data directory was not opened or made, because it is not what it should be; nothing in it was changed. Trying again

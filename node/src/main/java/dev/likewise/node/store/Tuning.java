@@ -1,5 +1,6 @@
 package dev.likewise.node.store;
 
+import dev.likewise.node.config.Settings.StoreSettings;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -23,14 +24,14 @@ final class Tuning {
     private static final long BYTES_PER_BACKGROUND_SYNC = 1L << 20;
 
     private final NativeStack natives;
-    private final StoreOptions options;
+    private final StoreSettings options;
     private final Cache cache;
     private final Filter filter;
 
     /**
      * @param natives takes what is made here
      */
-    Tuning(NativeStack natives, StoreOptions options) {
+    Tuning(NativeStack natives, StoreSettings options) {
         this.natives = natives;
         this.options = options;
         this.cache = natives.add(new LRUCache(options.blockCacheBytes()));

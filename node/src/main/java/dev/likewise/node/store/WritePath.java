@@ -1,6 +1,6 @@
 package dev.likewise.node.store;
 
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import org.rocksdb.RocksDBException;

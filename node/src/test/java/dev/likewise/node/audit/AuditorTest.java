@@ -5,21 +5,22 @@ import static dev.likewise.node.audit.FakeAuditedNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport.State;
 import dev.likewise.node.api.Audits;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.StageWrite;
+import dev.likewise.node.config.Settings.AuditSettings;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.PeerView;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.MemberRow;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ class AuditorTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Audits.Request ALL = new Audits.Request(List.of(), false);
     private static final Audits.Request REPAIR = new Audits.Request(List.of(), true);
-    private static final EdgeKey KEY = EdgeKey.like("p1", "u0");
+    private static final RegisterKey KEY = RegisterKey.like("p1", "u0");
 
     private final FakeAuditedNode node = new FakeAuditedNode();
     private final PeerVectors peers = new PeerVectors();
@@ -42,7 +43,7 @@ class AuditorTest {
     private Auditor auditor(long rowsPerSecond, long everyMillis) {
         auditor = new Auditor(
                 new AuditSettings(rowsPerSecond, everyMillis),
-                node,
+                node.parts(),
                 peers,
                 Clock.systemUTC(),
                 System::nanoTime,
@@ -142,13 +143,13 @@ class AuditorTest {
         node.like("p1", "u0");
         for (int user = 0; user < 1_200; user++) {
             node.draft(KEY)
-                    .memberRow(MemberRow.of(EdgeKey.like("p1", "gone" + user), HybridTimestamp.ofMicros(7)), true)
+                    .memberRow(MemberRow.of(RegisterKey.like("p1", "gone" + user), HybridTimestamp.ofMicros(7)), true)
                     .commit();
         }
         auditor(1_000_000, 0);
         AuditReport report = done(REPAIR);
         assertThat(report.drift()).hasSize(AuditReport.LISTED_MAX).allMatch(AuditFinding::repaired);
-        assertThat(report.totals().all()).isEqualTo(1_200);
+        assertThat(report.totals().drift()).isEqualTo(1_200);
         assertThat(report.totals().repaired()).isEqualTo(1_200);
         assertThat(report.totals().driftPosts()).isEqualTo(1);
         assertThat(done(ALL).drift()).isEmpty();
@@ -158,12 +159,12 @@ class AuditorTest {
     void repairThatDoesNotComeToPassIsNotCalledOne() {
         node.like("p1", "u0");
         node.draft(KEY)
-                .memberRow(MemberRow.of(EdgeKey.like("p1", "gone"), HybridTimestamp.ofMicros(7)), true)
+                .memberRow(MemberRow.of(RegisterKey.like("p1", "gone"), HybridTimestamp.ofMicros(7)), true)
                 .commit();
         node.deaf = true;
         auditor = new Auditor(
                 new AuditSettings(1_000_000, 0),
-                node,
+                node.parts(),
                 peers,
                 Clock.systemUTC(),
                 new HurriedClock(),
@@ -239,8 +240,8 @@ class AuditorTest {
         await().atMost(LIMIT).until(() -> report(started).progress().shardsDone() == 4);
         // What it lacked comes by a record: V moves, so that the audit looks again.
         node.draft(KEY)
-                .put(EdgeKey.like("p1", "a"), CommitDraft.liked(OTHER, 5))
-                .put(EdgeKey.like("p1", "b"), CommitDraft.liked(OTHER, 6))
+                .put(RegisterKey.like("p1", "a"), CommitDraft.liked(OTHER, 5))
+                .put(RegisterKey.like("p1", "b"), CommitDraft.liked(OTHER, 6))
                 .record(OTHER, 20)
                 .commit();
         await().atMost(LIMIT).until(() -> report(started).finishedAt().isPresent());

@@ -1,26 +1,25 @@
 package dev.likewise.node.audit;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.NodeStore;
-import dev.likewise.replication.replica.Beginning;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Replica;
+import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.store.CommitDraft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Replicas proper on a store in memory; whatever is delivered is stepped at once. */
-final class FakeAuditedNode implements AuditedNode {
+final class FakeAuditedNode {
     static final ReplicaId SELF = ReplicaId.of("us", "us-1", "0a");
     static final ReplicaId OTHER = ReplicaId.of("eu", "eu-1", "0b");
 
@@ -48,8 +47,8 @@ final class FakeAuditedNode implements AuditedNode {
 
     /** Likes a post. */
     void like(String post, String user) {
-        EdgeKey key = EdgeKey.like(post, user);
-        step(placement().shardOf(key), new Input.Tap(key, true, HybridTimestamp.ZERO, 0, ""));
+        RegisterKey key = RegisterKey.like(post, user);
+        step(placement().shardOf(key), new Input.Tap(key, true, HybridTimestamp.ZERO, 0));
     }
 
     private synchronized void step(int shard, Input input) {
@@ -59,32 +58,19 @@ final class FakeAuditedNode implements AuditedNode {
     }
 
     /** A change of a key's shard behind the replica's back. */
-    CommitDraft draft(EdgeKey key) {
+    CommitDraft draft(RegisterKey key) {
         return CommitDraft.of(store, placement().shardOf(key));
     }
 
-    @Override
-    public ReplicaId self() {
-        return SELF;
-    }
-
-    @Override
-    public ShardPlacement placement() {
+    ShardPlacement placement() {
         return new ShardPlacement(4, 1);
     }
 
-    @Override
-    public NodeStore store() {
-        return store;
+    AuditedNode parts() {
+        return new AuditedNode(SELF, placement(), () -> store, () -> members, this::deliver);
     }
 
-    @Override
-    public MemberTable members() {
-        return members;
-    }
-
-    @Override
-    public void deliver(int shard, Input repair) {
+    private void deliver(int shard, Input repair) {
         delivered.incrementAndGet();
         if (!deaf) {
             step(shard, repair);

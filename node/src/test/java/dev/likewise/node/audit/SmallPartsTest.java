@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.AuditFinding.Kind;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,16 +33,16 @@ class SmallPartsTest {
     private static final Subject POST = Subject.post("p1");
     private static final Instant NOON = Instant.parse("2026-01-31T12:00:00Z");
 
-    private static Edge edge(boolean present, Credits credits) {
-        return new Edge(new Stamp(HybridTimestamp.ofMicros(1), A), present, credits);
+    private static Register register(boolean present, Credits credits) {
+        return new Register(new Stamp(HybridTimestamp.ofMicros(1), A), present, credits);
     }
 
     @Test
     void columnsAreHeldAgainstCreditsAndTheirSumAgainstPresence() {
-        Tally tally = new Tally();
-        tally.add(edge(true, Credits.of(A, 1)));
-        tally.add(edge(true, Credits.of(B, 2).plus(A, -1)));
-        tally.add(edge(false, Credits.of(C, 1).plus(A, -1)));
+        CreditSum tally = new CreditSum();
+        tally.add(register(true, Credits.of(A, 1)));
+        tally.add(register(true, Credits.of(B, 2).plus(A, -1)));
+        tally.add(register(false, Credits.of(C, 1).plus(A, -1)));
         PnVector right = PnVector.EMPTY
                 .with(A, new PnCounter(5, 6))
                 .with(B, new PnCounter(2, 0))
@@ -66,7 +66,7 @@ class SmallPartsTest {
     void paceIsKeptOverManyReadsAndNothingIsMadeUpFor() {
         long start = System.nanoTime();
         AtomicLong rows = new AtomicLong();
-        Pacer pacer = new Pacer(10_000, System::nanoTime, new Halt(), rows::set);
+        Pacer pacer = new Pacer(10_000, System::nanoTime, new Cancellation(), rows::set);
         for (int i = 0; i < 100; i++) {
             pacer.read(30);
         }
@@ -81,7 +81,7 @@ class SmallPartsTest {
 
     @Test
     void auditThatIsToEndEndsAlsoInAPause() throws InterruptedException {
-        Halt halt = new Halt();
+        Cancellation halt = new Cancellation();
         Pacer pacer = new Pacer(1, System::nanoTime, halt, rows -> {});
         Thread other = new Thread(() -> halt.call("enough"));
         other.start();

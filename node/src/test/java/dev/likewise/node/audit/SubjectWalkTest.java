@@ -3,15 +3,15 @@ package dev.likewise.node.audit;
 import static dev.likewise.node.audit.FakeAuditedNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
@@ -68,7 +68,7 @@ class SubjectWalkTest {
     }
 
     private static Pacer pacer() {
-        return new Pacer(1_000_000_000, System::nanoTime, new Halt(), rows -> {});
+        return new Pacer(1_000_000_000, System::nanoTime, new Cancellation(), rows -> {});
     }
 
     @Test
@@ -91,7 +91,7 @@ class SubjectWalkTest {
             }
             CommitDraft draft = CommitDraft.of(store, 0);
             for (int member = 0; member < registers; member++) {
-                draft.put(new EdgeKey(subject, "u" + member), Register.NONE, CommitDraft.liked(SELF, 1));
+                draft.put(new RegisterKey(subject, "u" + member), StoredRegister.NONE, CommitDraft.liked(SELF, 1));
             }
             draft.column(subject, SELF, new PnCounter(columns, 0)).commit();
             expected.put(subject, columns + "/" + registers);

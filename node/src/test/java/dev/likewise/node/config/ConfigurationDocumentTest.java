@@ -3,11 +3,9 @@ package dev.likewise.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationDocumentTest {
@@ -26,20 +24,16 @@ class ConfigurationDocumentTest {
     }
 
     @Test
-    void everySettingIsInTheList() {
-        assertThat(Stream.of(Settings.class, AccessSettings.class, ServingSettings.class, LoggingSettings.class)
-                        .flatMap(list -> Arrays.stream(list.getFields()))
-                        .filter(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == Setting.class)
-                        .map(ConfigurationDocumentTest::value))
-                .containsExactlyInAnyOrderElementsOf(Settings.ALL);
-        assertThat(Settings.ALL.stream().map(Setting::name)).doesNotHaveDuplicates();
-    }
+    void everySettingIsDeclaredOnceWithWhatOperatorsNeed() {
+        List<SettingItem> declared = NodeConfig.parts()
+                .flatMap(part -> SettingItem.of(part).stream())
+                .toList();
 
-    private static Object value(java.lang.reflect.Field field) {
-        try {
-            return field.get(null);
-        } catch (IllegalAccessException e) {
-            throw new AssertionError(e);
-        }
+        assertThat(declared).extracting(SettingItem::name).doesNotHaveDuplicates();
+        assertThat(declared).allSatisfy(item -> {
+            assertThat(item.setting().help().isEmpty()).isEqualTo(item.setting().fixed());
+            assertThat(item.expected()).isNotEmpty();
+            item.defaults().forEach(value -> assertThat(item.parse(item.show(List.of(value)))).isEqualTo(value));
+        });
     }
 }

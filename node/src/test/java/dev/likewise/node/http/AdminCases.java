@@ -2,7 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.crdt.Member;
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.BackupException;
+import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.LinkFault;
 import java.util.List;
 import java.util.Optional;

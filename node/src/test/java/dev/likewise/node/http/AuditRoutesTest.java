@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding;
-import dev.likewise.node.api.AuditFinding.Kind;
+import dev.likewise.node.api.AuditReport.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Progress;
@@ -112,15 +112,16 @@ class AuditRoutesTest {
                 VersionVector.EMPTY);
         running.audits.report = new AuditReport(
                 "k3-1",
-                new Audits.Request(List.of(), true),
-                true,
                 State.DONE,
                 "",
+                true,
+                true,
+                List.of(),
                 START,
                 Optional.of(START.plusMillis(1_500)),
                 new Progress("done", 4, 4, 1_234),
+                Totals.of(1, Map.of(Kind.FOREIGN_COLUMN, 1L, Kind.MEMBER_ROW_STRAY, 1L, Kind.UNREADABLE, 1L), 1, 0, 9),
                 List.of(new AuditedShard(2, APPLIED, 1, 7)),
-                new Totals(1, Map.of(Kind.FOREIGN_COLUMN, 1L, Kind.MEMBER_ROW_STRAY, 1L, Kind.UNREADABLE, 1L), 1, 0, 9),
                 List.of(column, row, unreadable),
                 List.of());
         Map<String, Object> report = TestJson.object(running.call("GET", running.adminUri("/v1/admin/audits/k3-1"), "")

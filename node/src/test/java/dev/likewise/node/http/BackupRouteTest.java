@@ -2,9 +2,9 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.BackupException;
-import dev.likewise.node.api.BackupException.Reason;
-import dev.likewise.node.api.BackupName;
+import dev.likewise.node.api.Backups.BackupException;
+import dev.likewise.node.api.Backups.BackupException.Reason;
+import dev.likewise.node.api.Backups.BackupName;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -324,7 +324,7 @@ class BadInputTest {
             assertThat(client.answer().status()).isEqualTo(400);
             assertThat(client.rest()).isEmpty();
         }
-        assertThat(RUNNING.node.edge("half", "u").present()).isFalse();
+        assertThat(RUNNING.node.register("half", "u").present()).isFalse();
     }
 
     @Test

@@ -60,13 +60,13 @@ class BatchTest {
 
     @Test
     void aNumberThatNothingCanReadRejectsItsLineOnly() {
-        assertThat(running.node.edge("p", "u2").present()).isFalse();
+        assertThat(running.node.register("p", "u2").present()).isFalse();
         String answer = batch(
                         "{\"user\":\"u1\",\"post\":\"p\",\"action\":\"like\",\"age_ms\":1e9999999999}",
                         "{\"user\":\"u2\",\"post\":\"p\",\"action\":\"like\"}")
                 .body();
         assertThat(TestJson.at(answer, "accepted")).isEqualTo(1L);
-        assertThat(running.node.edge("p", "u2").present()).isTrue();
+        assertThat(running.node.register("p", "u2").present()).isTrue();
     }
 
     @Test
@@ -84,7 +84,8 @@ class BatchTest {
                 .containsEntry("accepted", 5L)
                 .containsEntry("changed", 4L)
                 .containsEntry("rejected", List.of())
-                .containsEntry("version", running.node.edge("q", "u1").stamp().toString());
+                .containsEntry(
+                        "version", running.node.register("q", "u1").stamp().toString());
         assertThat(count("p")).isEqualTo(1);
         assertThat(count("q")).isEqualTo(1);
     }
@@ -137,7 +138,7 @@ class BatchTest {
 
         assertThat(result(first)).containsEntry("accepted", 5L).containsEntry("changed", 4L);
         assertThat(again.body()).isEqualTo(first.body());
-        assertThat(running.node.edge("p", "u").present())
+        assertThat(running.node.register("p", "u").present())
                 .as("nothing was done again")
                 .isFalse();
         assertThat(running.like("p", "u", "Idempotency-Key", "k3").headers().firstValue("Idempotent-Replayed"))

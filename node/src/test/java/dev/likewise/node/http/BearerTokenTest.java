@@ -1,14 +1,14 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.JwtSettings;
 import dev.likewise.node.http.auth.KeyFileException;
 import dev.likewise.node.http.auth.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -179,7 +179,7 @@ class BearerTokenTest {
 
         isRefused(running.get(COUNT, expired), "the token has expired");
         isRefused(running.call("POST", running.uri(COUNT), "", expired), "the token has expired");
-        assertThat(running.node.edge("p1", "u1").present()).isFalse();
+        assertThat(running.node.register("p1", "u1").present()).isFalse();
     }
 
     /** A new key comes to some nodes later than to whoever signs with it: a client then keeps the tap and sends it again. */
@@ -268,7 +268,7 @@ class BearerTokenTest {
                     client.answer();
                 }
             }
-            assertThat(running.node.edge("p1", user).present()).as(user).isFalse();
+            assertThat(running.node.register("p1", user).present()).as(user).isFalse();
         }
     }
 

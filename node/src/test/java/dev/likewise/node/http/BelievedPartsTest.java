@@ -41,7 +41,7 @@ class BelievedPartsTest {
             })
     void aBodyThatSaysSomethingElseThanTheTapIsRefused(String method, String target, String body, String hint) {
         isRefused(send(method, target, body.replace('\'', '"')), "body", hint);
-        assertThat(running.node.edge("p", "a").isNever()).isTrue();
+        assertThat(running.node.register("p", "a").isNever()).isTrue();
     }
 
     @ParameterizedTest
@@ -61,7 +61,7 @@ class BelievedPartsTest {
         isRefused(send("POST", TAP + "?post=q", ""), "post", "this request is a like");
         isRefused(send("DELETE", "/v1/me/likes", ""), "post", "missing");
         isRefused(send("GET", "/v1/me/likes?post=p", ""), "post", "/v1/me/liked?posts=");
-        assertThat(running.node.edge("p", "a").isNever()).isTrue();
+        assertThat(running.node.register("p", "a").isNever()).isTrue();
     }
 
     @Test
@@ -84,11 +84,11 @@ class BelievedPartsTest {
     void aPostInTheQueryIsTappedWhateverItHolds() {
         assertThat(send("PUT", "/v1/me/likes?post=a%2Fb+c%2Cd", "").statusCode())
                 .isEqualTo(201);
-        assertThat(running.node.edge("a/b c,d", "a").present()).isTrue();
+        assertThat(running.node.register("a/b c,d", "a").present()).isTrue();
 
         assertThat(send("DELETE", "/v1/me/likes?post=a/b%20c,d", "").statusCode())
                 .isEqualTo(200);
-        assertThat(running.node.edge("a/b c,d", "a").present()).isFalse();
+        assertThat(running.node.register("a/b c,d", "a").present()).isFalse();
     }
 
     /** Many clients send a question mark for what they think no header can carry, and two people would be one. */

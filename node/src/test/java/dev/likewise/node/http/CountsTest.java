@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.http.counts.ShedReason;
-import dev.likewise.node.http.counts.TapCounters.Outcome;
-import dev.likewise.node.http.counts.TapCounters.Via;
-import dev.likewise.node.http.counts.TokenFault;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

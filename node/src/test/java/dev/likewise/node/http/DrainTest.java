@@ -84,7 +84,7 @@ class DrainTest {
             busy.untilEnd();
             busy.reset();
             assertThat(drained.get(20, TimeUnit.SECONDS)).isTrue();
-            assertThat(running.node.edge("late", "u").present()).isFalse();
+            assertThat(running.node.register("late", "u").present()).isFalse();
         }
     }
 
@@ -140,7 +140,7 @@ class DrainTest {
                     new FakeBackups(),
                     Optional.empty(),
                     new TreeMap<>(),
-                    Observed.byNobody(),
+                    Observed.nothing(),
                     Clock.systemUTC());
 
             assertThatThrownBy(() -> NodeHttp.start(taken, backend))

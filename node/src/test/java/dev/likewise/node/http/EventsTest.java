@@ -3,9 +3,9 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.http.auth.TestTokens;
@@ -68,7 +68,7 @@ class EventsTest {
         running.unlike("p1", "u1");
         running.node.events.correction(
                 1,
-                EdgeKey.like("p9", "u9"),
+                RegisterKey.like("p9", "u9"),
                 -2,
                 new Stamp(HybridTimestamp.ofMicros(1_700_000_009_000_000L), FakeNode.SELF));
         HttpResponse<String> page = running.get("/v1/events");
@@ -167,7 +167,7 @@ class EventsTest {
 
     @Test
     void whoHasMissedSomethingIsNotToldAgainWhatTheyKnow() {
-        EdgeKey key = EdgeKey.like("p", "u");
+        RegisterKey key = RegisterKey.like("p", "u");
         Stamp stamp = new Stamp(HybridTimestamp.ofMicros(1), FakeNode.SELF);
         running.node.events.correction(0, key, -1, stamp);
         String cursor = (String) all("0", 10).get(0).get("cursor");

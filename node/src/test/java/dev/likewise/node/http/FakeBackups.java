@@ -1,7 +1,7 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.BackupException;
-import dev.likewise.node.api.BackupName;
+import dev.likewise.node.api.Backups.BackupException;
+import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Backups;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,7 +19,7 @@ final class FakeBackups implements Backups {
         asked.add(name);
         return failure == null
                 ? CompletableFuture.completedFuture(new Backup(
-                        FakeNode.SELF, Instant.parse("2026-01-31T09:30:00Z"), 4_096, name, Path.of("/backups/" + name)))
+                        FakeNode.SELF, Instant.parse("2026-01-31T09:30:00Z"), 4_096, name.text(), Path.of("/backups/" + name)))
                 : CompletableFuture.failedFuture(failure);
     }
 }

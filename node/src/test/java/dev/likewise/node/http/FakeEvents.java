@@ -1,8 +1,8 @@
 package dev.likewise.node.http;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.EventLog;
@@ -11,10 +11,10 @@ import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.memory.MemoryFaults;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,11 +43,11 @@ final class FakeEvents implements EventLog {
         this.beforeReads = beforeReads;
     }
 
-    void tap(int shard, EdgeKey key, Edge edge, boolean changed) {
-        append(shard, edge.stamp().time(), record -> record.tap(key, edge, changed));
+    void tap(int shard, RegisterKey key, Register register, boolean changed) {
+        append(shard, register.stamp().time(), record -> record.tap(key, register, changed));
     }
 
-    void correction(int shard, EdgeKey key, int delta, Stamp at) {
+    void correction(int shard, RegisterKey key, int delta, Stamp at) {
         append(shard, at.time(), record -> record.correction(key, delta));
     }
 

@@ -1,6 +1,6 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.DiskFault;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.LinkFault;
 import java.util.List;

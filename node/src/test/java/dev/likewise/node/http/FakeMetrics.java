@@ -1,10 +1,10 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.HotPost;
+import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.Scraper;
-import dev.likewise.node.http.counts.HttpCounters;
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.RequestObserver;
 import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;

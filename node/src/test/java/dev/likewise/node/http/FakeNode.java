@@ -2,8 +2,6 @@ package dev.likewise.node.http;
 
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LogPosition;
@@ -11,31 +9,34 @@ import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.CountWatch;
 import dev.likewise.node.api.Freshness;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.PeerStatus;
 import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
 import dev.likewise.node.api.Receipts;
-import dev.likewise.node.api.ShardDigest;
 import dev.likewise.node.api.Taps;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.TapResult;
-import dev.likewise.replication.replica.TombstoneGauges;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.StoredRegister;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +71,7 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     }
 
     final FakeEvents events = new FakeEvents(SHARDS, this::failIfTold);
-    private final Map<EdgeKey, Edge> edges = new TreeMap<>();
+    private final Map<RegisterKey, Register> registers = new TreeMap<>();
     private final Map<Subject, PnVector> columns = new TreeMap<>();
     private volatile CountWatch watch = CountWatch.NONE;
     private final Map<String, Receipt> receipts = new ConcurrentHashMap<>();
@@ -110,26 +111,23 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     }
 
     @Override
-    public Accepted submit(Input.Tap tap) {
+    public Accepted submit(PendingTap tap) {
         if (accepted != Accepted.TAKEN) {
             refusedTaps.incrementAndGet();
             return accepted;
         }
-        PendingTap pending = (PendingTap) tap.context();
         if (failing) {
-            delivery.deliver(pending, () -> pending.fail("the store failed"));
+            delivery.deliver(tap, () -> tap.fail("the store failed"));
             return Accepted.TAKEN;
         }
         TapResult result = apply(tap);
-        if (result.kind() != TapResult.Kind.CLOCK_REFUSED) {
-            pending.receipt(result).ifPresent(this::save);
-        }
-        delivery.deliver(pending, () -> pending.complete(result));
+        Receipt.of(tap.request(), result, spread > 1).ifPresent(this::save);
+        delivery.deliver(tap, () -> tap.complete(result));
         return Accepted.TAKEN;
     }
 
     private synchronized TapResult apply(Input.Tap tap) {
-        Edge old = edges.getOrDefault(tap.key(), Edge.NEVER);
+        Register old = registers.getOrDefault(tap.key(), Register.NEVER);
         PnVector before = columns.getOrDefault(tap.key().subject(), PnVector.EMPTY);
         if (clockWrong) {
             return new TapResult(TapResult.Kind.CLOCK_REFUSED, old, old, before);
@@ -148,15 +146,15 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
             time = old.stamp().time().next();
         }
         int d = (tap.present() ? 1 : 0) - (old.present() ? 1 : 0);
-        Edge edge = CountingRule.tap(old, tap.present(), new Stamp(time, SELF));
-        edges.put(tap.key(), edge);
+        Register register = CountingRule.tap(old, tap.present(), new Stamp(time, SELF));
+        registers.put(tap.key(), register);
         if (d != 0) {
             watch.changed(tap.key(), tap.present());
         }
-        events.tap(placement().shardOf(tap.key()), tap.key(), edge, d != 0);
+        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
         PnVector after = before.with(SELF, before.column(SELF).plus(d));
         show(tap.key().subject(), after);
-        return new TapResult(d == 0 ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED, edge, old, after);
+        return new TapResult(d == 0 ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED, register, old, after);
     }
 
     @Override
@@ -172,8 +170,9 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
 
     /** What the other region wrote arrives. */
     synchronized void hear(String post, String user, boolean present, HybridTimestamp time) {
-        EdgeKey key = EdgeKey.like(post, user);
-        edges.put(key, new Edge(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
+        RegisterKey key = RegisterKey.like(post, user);
+        registers.put(
+                key, new Register(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
         watch.changed(key, present);
         PnVector before = columns.getOrDefault(key.subject(), PnVector.EMPTY);
         show(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
@@ -195,8 +194,8 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
         watch = by;
     }
 
-    synchronized Edge edge(String post, String user) {
-        return edges.getOrDefault(EdgeKey.like(post, user), Edge.NEVER);
+    synchronized Register register(String post, String user) {
+        return registers.getOrDefault(RegisterKey.like(post, user), Register.NEVER);
     }
 
     @Override
@@ -225,8 +224,8 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     }
 
     @Override
-    public List<Register> registersInMemory(List<EdgeKey> keys) {
-        List<Register> found = stored(keys);
+    public List<StoredRegister> registersInMemory(List<RegisterKey> keys) {
+        List<StoredRegister> found = stored(keys);
         for (int i = 0; i < keys.size(); i++) {
             if (!likesInMemory && keys.get(i).subject().relation() == Relation.LIKE) {
                 found.set(i, null);
@@ -236,17 +235,17 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     }
 
     @Override
-    public List<Register> registers(List<EdgeKey> keys) {
+    public List<StoredRegister> registers(List<RegisterKey> keys) {
         failIfTold();
-        List<Register> found = stored(keys);
+        List<StoredRegister> found = stored(keys);
         wait(afterRegisters);
         return found;
     }
 
-    private synchronized List<Register> stored(List<EdgeKey> keys) {
-        List<Register> found = new ArrayList<>();
-        for (EdgeKey key : keys) {
-            found.add(Register.of(edges.getOrDefault(key, Edge.NEVER), 1));
+    private synchronized List<StoredRegister> stored(List<RegisterKey> keys) {
+        List<StoredRegister> found = new ArrayList<>();
+        for (RegisterKey key : keys) {
+            found.add(StoredRegister.of(registers.getOrDefault(key, Register.NEVER), 1));
         }
         return found;
     }
@@ -254,10 +253,10 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     @Override
     public synchronized List<PresentMember> members(Subject subject, String after, int max) {
         failIfTold();
-        return edges.entrySet().stream()
-                .filter(edge -> edge.getKey().subject().equals(subject)
-                        && edge.getValue().present())
-                .map(edge -> new PresentMember(edge.getKey().member(), edge.getValue()))
+        return registers.entrySet().stream()
+                .filter(register -> register.getKey().subject().equals(subject)
+                        && register.getValue().present())
+                .map(register -> new PresentMember(register.getKey().member(), register.getValue()))
                 .filter(liker -> Ids.UTF8_ORDER.compare(liker.member(), after) > 0)
                 .sorted(Comparator.comparing(PresentMember::member, Ids.UTF8_ORDER))
                 .limit(max)
@@ -267,11 +266,12 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
     @Override
     public synchronized List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
         failIfTold();
-        return edges.entrySet().stream()
-                .filter(edge -> edge.getKey().subject().relation() == Relation.LIKE
-                        && edge.getKey().member().equals(user)
-                        && edge.getValue().present())
-                .map(edge -> MemberRow.of(edge.getKey(), edge.getValue().since()))
+        return registers.entrySet().stream()
+                .filter(register -> register.getKey().subject().relation() == Relation.LIKE
+                        && register.getKey().member().equals(user)
+                        && register.getValue().present())
+                .map(register ->
+                        MemberRow.of(register.getKey(), register.getValue().since()))
                 .filter(row -> after.isEmpty() || row.compareTo(after.get()) > 0)
                 .sorted()
                 .limit(max)

@@ -79,8 +79,8 @@ class GivenUpTest {
                 assertThat(running.get("/v1/ping").statusCode()).isEqualTo(204);
             }
         }
-        assertThat(running.node.edge("given-up", "u").present()).isFalse();
-        assertThat(running.node.edge("by-half", "u").present()).isTrue();
+        assertThat(running.node.register("given-up", "u").present()).isFalse();
+        assertThat(running.node.register("by-half", "u").present()).isTrue();
     }
 
     @Test
@@ -98,6 +98,6 @@ class GivenUpTest {
                 assertThat(client.answer(other).status()).isEqualTo(201);
             }
         }
-        assertThat(running.node.edge("cancelled", "u").present()).isFalse();
+        assertThat(running.node.register("cancelled", "u").present()).isFalse();
     }
 }

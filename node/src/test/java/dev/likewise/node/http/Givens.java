@@ -2,16 +2,16 @@ package dev.likewise.node.http;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Taps;
-import dev.likewise.node.http.likes.Session;
 import dev.likewise.node.http.likes.SessionToken;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,7 +70,7 @@ final class Givens {
 
     /** What the other region wrote won over a like here. */
     static void corrected(RunningNode running) {
-        running.node.events.correction(0, EdgeKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));
+        running.node.events.correction(0, RegisterKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));
     }
 
     static void retired(RunningNode running) {

@@ -308,7 +308,7 @@ class Http2Test {
             client.await(Http2Client.PING);
             completion.run();
             isWell(client);
-            assertThat(running.node.edge("a", "u").present()).isTrue();
+            assertThat(running.node.register("a", "u").present()).isTrue();
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.config.Settings.LiveSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.JwtSettings;
 import dev.likewise.node.http.auth.LikersVisibility;
 import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.limit.Rate;
 import dev.likewise.node.http.limit.RateSettings;
-import dev.likewise.node.http.live.LiveSettings;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
 import java.net.InetAddress;
@@ -99,17 +99,6 @@ class HttpSettingsTest {
                 .hasMessageStartingWith("admin: ");
         assertThatThrownBy(() -> everywhere(new AuthSettings(Optional.empty(), LikersVisibility.USERS, file)))
                 .hasMessageStartingWith("http: ");
-    }
-
-    @Test
-    void howTokensAreCheckedHasItsBounds() {
-        Optional<Path> file = Optional.of(Path.of("f"));
-
-        assertThatThrownBy(() -> jwt(Optional.empty(), 0, 1, 1))
-                .hasMessage("auth: jwt (expected: with jwt-secret-file or jwt-jwks-file)");
-        assertThatThrownBy(() -> jwt(file, 600_001, 1, 1)).hasMessage("jwt-leeway: 600001 (expected: 0 to 600000)");
-        assertThatThrownBy(() -> jwt(file, 0, 0, 1)).hasMessage("auth-threads: 0 (expected: 1 to 256)");
-        assertThatThrownBy(() -> jwt(file, 0, 1, 0)).hasMessage("auth-queue-max: 0 (expected: 1 to 1000000)");
     }
 
     @Test

@@ -75,7 +75,7 @@ class IdempotencyTest {
         assertThat(again.statusCode()).isEqualTo(409);
         assertThat(again.headers().firstValue(REPLAYED)).contains("true");
         assertThat(again.body()).isEqualTo(first.body());
-        assertThat(running.node.edge("p", "u").present()).isTrue();
+        assertThat(running.node.register("p", "u").present()).isTrue();
     }
 
     @Test
@@ -88,7 +88,9 @@ class IdempotencyTest {
         assertThat(again.statusCode()).isEqualTo(201);
         assertThat(TestJson.object(again.body())).containsEntry("liked", true);
         assertThat(current(again)).isEqualTo(false);
-        assertThat(running.node.edge("p", "u").present()).as("nothing is done").isFalse();
+        assertThat(running.node.register("p", "u").present())
+                .as("nothing is done")
+                .isFalse();
         running.like("p", "u");
         assertThat(current(running.like("p", "u", KEY, "k"))).isEqualTo(true);
     }
@@ -117,7 +119,7 @@ class IdempotencyTest {
             assertThat(other.statusCode()).isEqualTo(422);
             assertThat(TestJson.object(other.body())).containsEntry("type", "/problems/idempotency-key-reused");
         }
-        assertThat(running.node.edge("q", "u").isNever()).isTrue();
+        assertThat(running.node.register("q", "u").isNever()).isTrue();
     }
 
     @Test
@@ -173,7 +175,7 @@ class IdempotencyTest {
         running.node.clockWrong = true;
         assertThat(running.like("p", "u", KEY, "k").statusCode()).isEqualTo(503);
         running.node.clockWrong = false;
-        running.node.readFault = new dev.likewise.replication.port.StoreException("no", null);
+        running.node.readFault = new dev.likewise.replication.store.StoreException("no", null);
         assertThat(running.like("p", "u", KEY, "k").statusCode()).isEqualTo(503);
         running.node.readFault = null;
 
@@ -202,7 +204,7 @@ class IdempotencyTest {
                         .answer()
                         .status())
                 .isEqualTo(400);
-        assertThat(running.node.edge("p", "u").isNever()).isTrue();
+        assertThat(running.node.register("p", "u").isNever()).isTrue();
     }
 
     @Test

@@ -227,12 +227,12 @@ class ListsTest {
     @Test
     void aRegisterIsShownAsItIs() {
         String version = (String) TestJson.at(running.like("p", "u").body(), "version");
-        String edge = running.get("/v1/posts/p/edges/u").body();
+        String register = running.get("/v1/posts/p/edges/u").body();
 
-        assertThat(TestJson.at(edge, "present")).isEqualTo(true);
-        assertThat(TestJson.at(edge, "version")).isEqualTo(version);
-        assertThat(TestJson.at(edge, "replica")).isEqualTo(version.split("@", 2)[1]);
-        assertThat(TestJson.at(edge, "credits")).isEqualTo(Map.of(version.split("@", 2)[1], 1L));
+        assertThat(TestJson.at(register, "present")).isEqualTo(true);
+        assertThat(TestJson.at(register, "version")).isEqualTo(version);
+        assertThat(TestJson.at(register, "replica")).isEqualTo(version.split("@", 2)[1]);
+        assertThat(TestJson.at(register, "credits")).isEqualTo(Map.of(version.split("@", 2)[1], 1L));
         assertThat(running.get("/v1/posts/p/edges/nobody").body())
                 .isEqualTo("{\"post\":\"p\",\"user\":\"nobody\",\"present\":false,\"version\":null,\"credits\":{}}");
     }

@@ -1,15 +1,15 @@
 package dev.likewise.node.http;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.Taps;
-import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.node.api.Taps.Accepted;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -44,7 +44,7 @@ final class LoadTarget {
                         new FakeBackups(),
                         Optional.empty(),
                         new TreeMap<>(),
-                        Observed.byNobody(),
+                        Observed.nothing(),
                         Clock.systemUTC()));
         System.out.println("ready " + running.httpAddress());
         Thread.currentThread().join();
@@ -54,19 +54,18 @@ final class LoadTarget {
     private static final class Instantly implements Taps {
         private static final TapResult RESULT = new TapResult(
                 TapResult.Kind.CHANGED,
-                new Edge(
+                new Register(
                         new Stamp(HybridTimestamp.ofMicros(1_700_000_000_000_000L), FakeNode.SELF),
                         true,
                         Credits.of(FakeNode.SELF, 1)),
-                Edge.NEVER,
+                Register.NEVER,
                 PnVector.EMPTY.with(FakeNode.SELF, new PnCounter(1_234_567, 1)));
 
         private final BatchingThread thread = new BatchingThread();
 
         @Override
-        public Accepted submit(Input.Tap tap) {
-            PendingTap pending = (PendingTap) tap.context();
-            thread.deliver(pending, () -> pending.complete(RESULT));
+        public Accepted submit(PendingTap tap) {
+            thread.deliver(tap, () -> tap.complete(RESULT));
             return Accepted.TAKEN;
         }
 

@@ -2,19 +2,18 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.ClaimedCredentials;
 import dev.likewise.node.http.auth.LikersVisibility;
 import dev.likewise.node.http.auth.Users;
-import dev.likewise.node.http.counts.LiveCounters;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.likes.TapDesk;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.live.LiveServices;
-import dev.likewise.node.http.live.LiveSettings;
 import dev.likewise.node.http.openapi.AnswerRules;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
@@ -23,6 +22,7 @@ import dev.likewise.node.http.openapi.Exchange;
 import dev.likewise.node.http.openapi.Operation;
 import dev.likewise.node.http.openapi.RequestRules;
 import dev.likewise.node.http.server.Cors;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
@@ -113,16 +113,16 @@ class OpenApiTest {
                 new FakeBackups(),
                 Optional.of(new FakeFaults()),
                 new TreeMap<>(),
-                Observed.byNobody(),
+                Observed.nothing(),
                 Clock.systemUTC());
         try (ReadPool pool = new ReadPool(1, 1)) {
             Users users = new Users(new ClaimedCredentials(), LikersVisibility.USERS);
             Services likes = Services.of(
                     node, node, node, node, users, pool, backend.observed().counters(), backend.clock());
             LiveServices live = new LiveServices(
-                    new LiveHub(node, likes.hidden(), LiveSettings.DEFAULT, new LiveCounters()),
+                    new LiveHub(node, likes.hidden(), LiveSettings.DEFAULT, new HttpCounters().live()),
                     likes,
-                    new TapDesk(likes),
+                    new TapService(likes),
                     new RateLimits(RateSettings.OFF, System::nanoTime),
                     Cors.NONE,
                     Clock.systemUTC(),

@@ -76,7 +76,7 @@ class PipeliningTest {
                 client.request("POST", target, "Idempotency-Key: k" + i).request("DELETE", target);
                 assertThat(client.answer().status()).isEqualTo(201);
                 assertThat(TestJson.at(client.answer().body(), "changed")).isEqualTo(true);
-                assertThat(running.node.edge("p" + i, "u").present()).isFalse();
+                assertThat(running.node.register("p" + i, "u").present()).isFalse();
             }
         }
     }
@@ -107,7 +107,7 @@ class PipeliningTest {
             assertThat(client.answer().closes()).isTrue();
             assertThat(client.rest()).isEmpty();
             assertThat(waiting).isEmpty();
-            assertThat(running.node.edge("b", "u").present()).isFalse();
+            assertThat(running.node.register("b", "u").present()).isFalse();
         }
     }
 
@@ -134,7 +134,7 @@ class PipeliningTest {
         client.reset();
         completion.run();
 
-        assertThat(running.node.edge("a", "u").present()).isTrue();
+        assertThat(running.node.register("a", "u").present()).isTrue();
         assertThat(running.get("/v1/ping").statusCode()).isEqualTo(204);
     }
 

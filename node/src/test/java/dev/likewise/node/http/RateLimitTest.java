@@ -1,12 +1,11 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.NodeConfig;
-import dev.likewise.node.config.AccessSettings;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.JwtSettings;
 import dev.likewise.node.http.auth.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.limit.Rate;
@@ -36,7 +35,7 @@ class RateLimitTest {
     private void start(AuthSettings auth, Rate user, Rate address, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
                 .with("trusted-proxies", proxies)
-                .all(AccessSettings.TRUSTED_PROXIES);
+                .settings().access().trustedProxies();
         running = new RunningNode(TestSettings.with(auth, new RateSettings(user, address, trusted, 100)));
     }
 
@@ -54,7 +53,7 @@ class RateLimitTest {
         running.like("p2", "u1");
 
         isTooMuch(running.like("p3", "u1"));
-        assertThat(running.node.edge("p3", "u1").present()).isFalse();
+        assertThat(running.node.register("p3", "u1").present()).isFalse();
         assertThat(running.like("p3", "u2").statusCode()).isEqualTo(201);
         for (int i = 0; i < 3; i++) {
             assertThat(running.get(COUNT).statusCode()).isEqualTo(200);

@@ -144,15 +144,15 @@ final class ReadCases {
 
     private static List<ApiCase> registers() {
         ApiCase mine = ApiCase.of("my like", "GET", "/v1/me/likes/{post}", "/v1/me/likes/p1?user=u1");
-        ApiCase edge = ApiCase.of("an edge", "GET", "/v1/posts/{post}/edges/{user}", "/v1/posts/p1/edges/u1");
+        ApiCase register = ApiCase.of("an edge", "GET", "/v1/posts/{post}/edges/{user}", "/v1/posts/p1/edges/u1");
         ApiCase vector = ApiCase.of("a vector", "GET", "/v1/posts/{post}/vector", "/v1/posts/p1/vector");
         return List.of(
                 forUser(mine).after(Givens::liked),
                 mine.named("my like without a count").after(Givens::liked).after(Givens::hidden),
                 mine.named("my like that only the session knows").with(SESSION, Givens.AHEAD),
                 mine.named("no like of mine").refused(404, "not-found"),
-                edge.after(Givens::liked),
-                edge.named("an edge that never was"),
+                register.after(Givens::liked),
+                register.named("an edge that never was"),
                 vector.named("a vector for a user")
                         .with("X-User-Id", "u1")
                         .to("/v1/posts/p1/vector?user=u1")

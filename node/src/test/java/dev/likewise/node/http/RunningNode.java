@@ -1,6 +1,6 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.http.counts.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
 import java.net.URI;

@@ -45,8 +45,8 @@ class SessionOverlayTest {
 
     /** What the far region wrote reaches the near one. */
     private void deliver(String post, String user) {
-        var edge = far.node.edge(post, user);
-        near.node.hear(post, user, edge.present(), edge.stamp().time());
+        var register = far.node.register(post, user);
+        near.node.hear(post, user, register.present(), register.stamp().time());
     }
 
     @Test
@@ -180,7 +180,7 @@ class SessionOverlayTest {
 
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.headers().firstValue("Preference-Applied")).hasValue("handling=strict");
-        assertThat(near.node.edge("p", "u").present()).isTrue();
+        assertThat(near.node.register("p", "u").present()).isTrue();
     }
 
     @Test
@@ -227,7 +227,7 @@ class SessionOverlayTest {
                     .as("shorter at " + i)
                     .isEqualTo(400);
         }
-        assertThat(near.node.edge("p", "u").stamp().time()).isEqualTo(HybridTimestamp.ZERO);
+        assertThat(near.node.register("p", "u").stamp().time()).isEqualTo(HybridTimestamp.ZERO);
     }
 
     @Test

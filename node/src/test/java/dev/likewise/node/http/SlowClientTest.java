@@ -96,7 +96,7 @@ class SlowClientTest {
             assertThat(answer.status()).isEqualTo(408);
             assertThat(answer.closes()).isTrue();
             assertThat(client.rest()).isEmpty();
-            assertThat(running.node.edge("p", "u").present()).isFalse();
+            assertThat(running.node.register("p", "u").present()).isFalse();
         }
     }
 

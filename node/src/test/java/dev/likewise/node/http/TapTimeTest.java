@@ -39,7 +39,7 @@ class TapTimeTest {
         assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000)))).isTrue();
         assertThat(isSuperseded(running.like("p", "u", TIME, ago(4_000), "Likewise-Tap-Age", "0")))
                 .isTrue();
-        assertThat(running.node.edge("p", "u").present()).isFalse();
+        assertThat(running.node.register("p", "u").present()).isFalse();
     }
 
     /** Clients know the nodes' clock to the second only. */
@@ -47,7 +47,7 @@ class TapTimeTest {
     @ValueSource(longs = {0, 500, -3_600_000})
     void whatIsLessThanTwoSecondsOffOrInTheFutureIsATouchOfNow(long ago) {
         assertThat(isSuperseded(running.like("p", "u", TIME, ago(ago)))).isFalse();
-        assertThat(running.node.edge("p", "u").present()).isTrue();
+        assertThat(running.node.register("p", "u").present()).isTrue();
     }
 
     @Test
@@ -74,7 +74,7 @@ class TapTimeTest {
                 "{\"user\":\"u\",\"action\":\"like\"," + late,
                 "Content-Type",
                 "application/x-ndjson");
-        assertThat(running.node.edge("p", "u").present()).isFalse();
+        assertThat(running.node.register("p", "u").present()).isFalse();
         try (SocketClient client = SocketClient.of(running, "u")) {
             client.send("{\"type\":\"like\",\"id\":\"k1\"," + late);
             assertThat(client.next("ack").get("superseded").asBoolean()).isTrue();

@@ -3,13 +3,12 @@ package dev.likewise.node.http;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.AuditFinding;
+import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.AuditedShard;
 import dev.likewise.node.api.AuditReport.Progress;
 import dev.likewise.node.api.AuditReport.State;
 import dev.likewise.node.api.AuditReport.Totals;
-import dev.likewise.node.api.Audits;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +25,16 @@ final class TestAudits {
     static AuditReport running(boolean repair, String... posts) {
         return new AuditReport(
                 "k3-1",
-                new Audits.Request(List.of(posts), repair),
-                false,
                 State.RUNNING,
                 "",
+                false,
+                repair,
+                List.of(posts),
                 START,
                 Optional.empty(),
                 new Progress("registers", 1, 4, 1_234),
+                Totals.of(0, Map.of(), 0, 0, 0),
                 List.of(),
-                new Totals(0, Map.of(), 0, 0, 0),
                 List.of(),
                 List.of());
     }
@@ -44,15 +44,16 @@ final class TestAudits {
                 Stream.of(AuditFinding.Kind.values()).map(TestAudits::finding).toList();
         return new AuditReport(
                 "k3-1",
-                new Audits.Request(List.of(), false),
-                true,
                 State.DONE,
                 "",
+                true,
+                false,
+                List.of(),
                 START,
                 Optional.of(START.plusMillis(1_500)),
                 new Progress("done", 4, 4, 1_234),
+                Totals.of(1, Map.of(AuditFinding.Kind.COUNT, 1L), 1, 1, 9),
                 List.of(new AuditedShard(2, APPLIED, 1, 7)),
-                new Totals(1, Map.of(AuditFinding.Kind.COUNT, 1L), 1, 1, 9),
                 everything,
                 List.of(finding(AuditFinding.Kind.COUNT)));
     }

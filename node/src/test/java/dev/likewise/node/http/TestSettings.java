@@ -1,12 +1,12 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.limit.RateSettings;
-import dev.likewise.node.http.live.LiveSettings;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
-import dev.likewise.node.tls.TlsFiles;
+import dev.likewise.node.security.TlsFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.server.Timeouts;
 import dev.likewise.node.http.server.Tls;
-import dev.likewise.node.tls.TlsFiles;
+import dev.likewise.node.security.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.tls.PemFile;
-import dev.likewise.node.tls.TestAuthority;
-import dev.likewise.node.tls.TestAuthority.Issued;
-import dev.likewise.node.tls.TlsFiles;
+import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TestAuthority;
+import dev.likewise.node.security.TestAuthority.Issued;
+import dev.likewise.node.security.TlsFiles;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
 import io.netty.util.LeakPresenceDetector;

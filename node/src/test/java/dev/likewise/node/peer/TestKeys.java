@@ -1,9 +1,9 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.tls.PemFile;
-import dev.likewise.node.tls.TestAuthority;
-import dev.likewise.node.tls.TlsFiles;
-import dev.likewise.node.tls.TlsKeyPair;
+import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TestAuthority;
+import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsKeyPair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -4,13 +4,13 @@ import static dev.likewise.node.store.StoreFiles.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.ShardMoment;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +45,10 @@ class ClosingTest {
     }
 
     private static final List<Work> WORK = List.of(
-            store -> store.shard(0).forEachRegister((key, register) -> {}),
-            store -> store.shard(0).forEachRegisterOf(POST, (key, register) -> {}),
+            store -> store.shard(0).forEachRegister((key, stored) -> {}),
+            store -> store.shard(0).forEachRegisterOf(POST, (key, stored) -> {}),
             store -> store.shard(0).forEachColumns((subject, columns) -> {}),
-            store -> store.shard(0).registers(List.of(EdgeKey.like("post", "user-1"), EdgeKey.like("x", "y"))),
+            store -> store.shard(0).registers(List.of(RegisterKey.like("post", "user-1"), RegisterKey.like("x", "y"))),
             store -> store.shard(0).columns(POST),
             store -> store.shard(0).records(A, 0, 1 << 20),
             store -> CommitDraft.of(store, 1).record(A, 500).commit(),
@@ -61,8 +61,8 @@ class ClosingTest {
     private static void readAMoment(RocksNodeStore store) {
         try (ShardMoment moment = store.shard(0).moment()) {
             moment.registers(POST, "", 10_000);
-            moment.registers(List.of(EdgeKey.like("post", "user-1")));
-            moment.memberRows(List.of(MemberRow.of(EdgeKey.like("post", "user-1"), HybridTimestamp.ofMicros(1))));
+            moment.registers(List.of(RegisterKey.like("post", "user-1")));
+            moment.memberRows(List.of(MemberRow.of(RegisterKey.like("post", "user-1"), HybridTimestamp.ofMicros(1))));
         }
     }
 
@@ -104,7 +104,7 @@ class ClosingTest {
     private static void fill(RocksNodeStore store) {
         CommitDraft draft = CommitDraft.of(store, 0);
         for (int i = 0; i < 5_000; i++) {
-            draft.put(EdgeKey.like("post", "user-" + i), CommitDraft.liked(A, i + 1));
+            draft.put(RegisterKey.like("post", "user-" + i), CommitDraft.liked(A, i + 1));
             draft.column(Subject.post("post-" + i), A, new PnCounter(i, 0));
         }
         draft.record(A, 1_000).commit();
@@ -116,7 +116,7 @@ class ClosingTest {
         fill(store);
         CountDownLatch begun = new CountDownLatch(1);
         AtomicInteger seen = new AtomicInteger();
-        Future<?> visit = threads.submit(() -> store.shard(0).forEachRegister((key, register) -> {
+        Future<?> visit = threads.submit(() -> store.shard(0).forEachRegister((key, stored) -> {
             seen.incrementAndGet();
             begun.countDown();
             while (isOpen(store)) {

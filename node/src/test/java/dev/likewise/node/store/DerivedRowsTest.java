@@ -5,14 +5,14 @@ import static dev.likewise.node.store.StoreFiles.B;
 import static dev.likewise.node.store.StoreFiles.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The families that follow from the registers hold exactly the rows that do. */
 class DerivedRowsTest {
-    private static final EdgeKey KEY = EdgeKey.like("post", "user");
+    private static final RegisterKey KEY = RegisterKey.like("post", "user");
     private static final List<ReplicaId> REPLICAS = List.of(A, B, C);
 
     @TempDir
@@ -57,7 +57,7 @@ class DerivedRowsTest {
                 .containsExactly(Keys.member(
                                 new ByteWriter(1),
                                 KEY,
-                                CommitDraft.liked(A, 6_000).edge().stamp().time())
+                                CommitDraft.liked(A, 6_000).register().stamp().time())
                         .toBytes());
         assertThat(StoreFiles.rows(dir, Family.TOMBSTONES)).isEmpty();
     }
@@ -101,7 +101,7 @@ class DerivedRowsTest {
     @Test
     void writingTheSameAgainChangesNothing() {
         try (RocksNodeStore store = StoreFiles.create(dir)) {
-            EdgeKey other = EdgeKey.like("post", "other");
+            RegisterKey other = RegisterKey.like("post", "other");
             for (int i = 0; i < 3; i++) {
                 draft(store)
                         .put(KEY, CommitDraft.unliked(B, 1, 7))
@@ -116,7 +116,7 @@ class DerivedRowsTest {
     @Test
     void hundredThousandRandomWritesAgreeWithAModel() {
         SplittableRandom random = new SplittableRandom(42);
-        NavigableMap<EdgeKey, Register> registers = new TreeMap<>();
+        NavigableMap<RegisterKey, StoredRegister> registers = new TreeMap<>();
         NavigableMap<Subject, PnVector> columns = new TreeMap<>();
         RocksNodeStore store = StoreFiles.create(dir);
         for (int commit = 0; commit < 1_000; commit++) {
@@ -130,7 +130,7 @@ class DerivedRowsTest {
                 store = StoreFiles.open(dir);
             }
         }
-        NavigableMap<EdgeKey, Register> found = new TreeMap<>();
+        NavigableMap<RegisterKey, StoredRegister> found = new TreeMap<>();
         store.shard(1).forEachRegister(found::put);
         assertThat(found).isEqualTo(registers);
         store.close();
@@ -138,14 +138,14 @@ class DerivedRowsTest {
     }
 
     private static void writeRegisters(
-            SplittableRandom random, NavigableMap<EdgeKey, Register> registers, CommitDraft draft) {
-        TreeSet<EdgeKey> keys = new TreeSet<>();
+            SplittableRandom random, NavigableMap<RegisterKey, StoredRegister> registers, CommitDraft draft) {
+        TreeSet<RegisterKey> keys = new TreeSet<>();
         while (keys.size() < 100) {
             keys.add(key(random));
         }
-        for (EdgeKey key : keys) {
-            Register before = registers.getOrDefault(key, Register.NONE);
-            Register after = register(random);
+        for (RegisterKey key : keys) {
+            StoredRegister before = registers.getOrDefault(key, StoredRegister.NONE);
+            StoredRegister after = register(random);
             draft.put(key, before, after);
             if (after.isNone()) {
                 registers.remove(key);
@@ -155,16 +155,16 @@ class DerivedRowsTest {
         }
     }
 
-    private static EdgeKey key(SplittableRandom random) {
-        return new EdgeKey(new Subject(1, "p" + random.nextInt(20)), "u" + random.nextInt(200));
+    private static RegisterKey key(SplittableRandom random) {
+        return new RegisterKey(new Subject(1, "p" + random.nextInt(20)), "u" + random.nextInt(200));
     }
 
-    private static Register register(SplittableRandom random) {
+    private static StoredRegister register(SplittableRandom random) {
         ReplicaId writer = REPLICAS.get(random.nextInt(3));
         long micros = random.nextLong(1, 50);
         int kind = random.nextInt(10);
         return kind == 0
-                ? Register.NONE
+                ? StoredRegister.NONE
                 : kind < 4
                         ? CommitDraft.unliked(writer, micros, random.nextLong(1, 1 << 20))
                         : CommitDraft.liked(writer, micros);
@@ -183,28 +183,28 @@ class DerivedRowsTest {
     private static void assertReadsAgree(
             SplittableRandom random,
             RocksNodeStore store,
-            NavigableMap<EdgeKey, Register> registers,
+            NavigableMap<RegisterKey, StoredRegister> registers,
             NavigableMap<Subject, PnVector> columns) {
-        List<EdgeKey> keys = new ArrayList<>();
-        List<Register> expected = new ArrayList<>();
+        List<RegisterKey> keys = new ArrayList<>();
+        List<StoredRegister> expected = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            EdgeKey key = key(random);
+            RegisterKey key = key(random);
             keys.add(key);
-            expected.add(registers.getOrDefault(key, Register.NONE));
+            expected.add(registers.getOrDefault(key, StoredRegister.NONE));
         }
         assertThat(store.shard(1).registers(keys)).isEqualTo(expected);
         Subject subject = keys.get(0).subject();
         assertThat(store.shard(1).columns(subject)).isEqualTo(columns.getOrDefault(subject, PnVector.EMPTY));
     }
 
-    private void assertDerivedRows(NavigableMap<EdgeKey, Register> registers) {
+    private void assertDerivedRows(NavigableMap<RegisterKey, StoredRegister> registers) {
         List<byte[]> members = new ArrayList<>();
         int[] tombstones = {0};
-        registers.forEach((key, register) -> {
-            Edge edge = register.edge();
-            if (edge.present()) {
-                members.add(
-                        Keys.member(new ByteWriter(1), key, edge.stamp().time()).toBytes());
+        registers.forEach((key, stored) -> {
+            Register register = stored.register();
+            if (register.present()) {
+                members.add(Keys.member(new ByteWriter(1), key, register.stamp().time())
+                        .toBytes());
             } else {
                 tombstones[0]++;
             }
@@ -216,12 +216,12 @@ class DerivedRowsTest {
                 .allSatisfy(row -> assertTombstoneRow(row, registers));
     }
 
-    private static void assertTombstoneRow(byte[] row, NavigableMap<EdgeKey, Register> registers) {
+    private static void assertTombstoneRow(byte[] row, NavigableMap<RegisterKey, StoredRegister> registers) {
         ByteReader in = new ByteReader(row);
         in.u16();
         in.u32();
         long seq = in.u64();
-        EdgeKey key = new EdgeKey(new Subject(in.u8(), in.terminatedId()), in.lastId());
+        RegisterKey key = new RegisterKey(new Subject(in.u8(), in.terminatedId()), in.lastId());
         assertThat(registers.get(key).tombstoneSeq()).isEqualTo(seq);
     }
 }

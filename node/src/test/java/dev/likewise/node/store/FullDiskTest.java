@@ -4,8 +4,9 @@ import static dev.likewise.node.store.StoreFiles.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ class FullDiskTest {
     @Test
     void storeHealsWhenThereIsRoomAgain() throws IOException {
         for (long bufferMib : new long[] {4, 16}) {
-            StoreOptions options = new StoreOptions(4 << 20, bufferMib << 20, 512 << 20, 64, 2, 86_400_000);
+            StoreSettings options = new StoreSettings(4 << 20, bufferMib << 20, 512 << 20, 64, 2, 86_400_000);
             fillAndFree(disk.resolve("data-" + bufferMib), options);
         }
     }
@@ -54,7 +55,7 @@ class FullDiskTest {
     @Test
     void storeSaysWhetherItCouldBeOpenedAgain() throws IOException, InterruptedException {
         Path dir = disk.resolve("data");
-        StoreOptions options = new StoreOptions(4 << 20, 8 << 20, 512 << 20, 64, 2, 86_400_000);
+        StoreSettings options = new StoreSettings(4 << 20, 8 << 20, 512 << 20, 64, 2, 86_400_000);
         try (RocksNodeStore store = RocksNodeStore.create(dir, StoreFiles.IDENTITY, options)) {
             store.requireReopenable();
             Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_MIB - 6) << 20]);
@@ -92,7 +93,7 @@ class FullDiskTest {
         }
     }
 
-    private void fillAndFree(Path dir, StoreOptions options) throws IOException {
+    private void fillAndFree(Path dir, StoreSettings options) throws IOException {
         Path filler = Files.write(disk.resolve("filler"), new byte[(DISK_MIB - 14) << 20]);
         try (RocksNodeStore store = RocksNodeStore.create(dir, StoreFiles.IDENTITY, options)) {
             assertThatThrownBy(() -> commitWithoutEnd(store))

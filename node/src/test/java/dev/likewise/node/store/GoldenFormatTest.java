@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
@@ -19,9 +19,10 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardState;
+import dev.likewise.node.api.TapOutcome;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -38,10 +39,10 @@ import org.junit.jupiter.api.Test;
 /** Every form of key and value against bytes that must stay readable: {@code store/format-1.txt}. */
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
-    private static final EdgeKey KEY = new EdgeKey(new Subject(1, "post"), "usér");
+    private static final RegisterKey KEY = new RegisterKey(new Subject(1, "post"), "usér");
     private static final List<ReplicaId> NUMBERED = List.of(A, B, C);
 
-    private static final Map<String, Register> REGISTERS = registers();
+    private static final Map<String, StoredRegister> REGISTERS = registers();
     private static final ShardState STATE = new ShardState(
             VersionVector.of(Map.of(A, new LogPosition(300, 0x0102030405060708L), C, new LogPosition(7, -1))),
             VersionVector.of(Map.of(B, new LogPosition(1L << 40, 0))),
@@ -50,30 +51,31 @@ class GoldenFormatTest {
             Set.of(C, B));
 
     private static final Receipt RECEIPT =
-            new Receipt("ü", ReceiptKey.of("k"), -2, Receipt.Kind.SUPERSEDED, true, new Stamp(TIME, B), 300);
+            new Receipt("ü", ReceiptKey.of("k"), -2, new TapOutcome(TapOutcome.Kind.SUPERSEDED, true, new Stamp(TIME, B), 300));
     private static final Receipt NOT_LIKED =
-            new Receipt("ü", ReceiptKey.of("k"), 1, Receipt.Kind.NOT_LIKED, false, Stamp.NEVER, 0);
+            new Receipt("ü", ReceiptKey.of("k"), 1, TapOutcome.NOT_LIKED);
 
     private final Map<String, byte[]> golden = golden();
 
-    private static Map<String, Register> registers() {
+    private static Map<String, StoredRegister> registers() {
         Credits moved = Credits.of(A, 1).plus(B, -1).plus(C, 1);
         return Map.of(
-                "present", Register.of(new Edge(new Stamp(TIME, A), true, Credits.of(A, 1)), 9),
-                "present with another's credit", Register.of(new Edge(new Stamp(TIME, B), true, Credits.of(A, 1)), 9),
-                "present with three credits", Register.of(new Edge(new Stamp(TIME, C), true, moved), 9),
+                "present", StoredRegister.of(new Register(new Stamp(TIME, A), true, Credits.of(A, 1)), 9),
+                "present with another's credit",
+                        StoredRegister.of(new Register(new Stamp(TIME, B), true, Credits.of(A, 1)), 9),
+                "present with three credits", StoredRegister.of(new Register(new Stamp(TIME, C), true, moved), 9),
                 "present for longer",
-                        Register.of(
-                                new Edge(
+                        StoredRegister.of(
+                                new Register(
                                         new Stamp(TIME, B),
                                         true,
                                         Credits.of(A, 1),
                                         HybridTimestamp.ofMicros(1_767_225_599_000_000L)),
                                 9),
-                "tombstone", Register.of(new Edge(new Stamp(TIME, B), false, Credits.NONE), 300),
+                "tombstone", StoredRegister.of(new Register(new Stamp(TIME, B), false, Credits.NONE), 300),
                 "tombstone with credits",
-                        Register.of(
-                                new Edge(
+                        StoredRegister.of(
+                                new Register(
                                         new Stamp(TIME, B),
                                         false,
                                         Credits.of(A, 1).plus(B, -1)),
@@ -104,7 +106,7 @@ class GoldenFormatTest {
     /** What this version writes. */
     private static Map<String, byte[]> written() {
         Map<String, ByteWriter> forms = new LinkedHashMap<>();
-        forms.put("key edges", Keys.edge(out(), 258, KEY));
+        forms.put("key edges", Keys.register(out(), 258, KEY));
         forms.put("key members", Keys.member(out(), KEY, TIME));
         forms.put("key columns", Keys.column(out(), 258, KEY.subject(), 2));
         forms.put("key log", Keys.log(out(), 258, 2, 300));
@@ -178,14 +180,14 @@ class GoldenFormatTest {
 
     @Test
     void registersInTheFileAreRead() {
-        REGISTERS.forEach((name, register) -> assertThat(
+        REGISTERS.forEach((name, stored) -> assertThat(
                         RegisterCodec.read(golden.get("edges " + name), GoldenFormatTest::replicaOf))
-                .isEqualTo(register));
+                .isEqualTo(stored));
     }
 
     @Test
     void everythingElseInTheFileIsRead() {
-        assertThat(Keys.edge(golden.get("key edges"))).isEqualTo(KEY);
+        assertThat(Keys.register(golden.get("key edges"))).isEqualTo(KEY);
         assertThat(Keys.columnSubject(golden.get("key columns"))).isEqualTo(KEY.subject());
         assertThat(Keys.lastNumber(golden.get("key columns"))).isEqualTo(2);
         assertThat(Keys.lastNumber(golden.get("key meta replica"))).isEqualTo(258);

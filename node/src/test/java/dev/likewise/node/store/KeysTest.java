@@ -3,8 +3,8 @@ package dev.likewise.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,19 +20,19 @@ class KeysTest {
     @Test
     void orderOfRowsIsTheOrderOfKeys() {
         SplittableRandom random = new SplittableRandom(1);
-        List<EdgeKey> keys = new ArrayList<>();
+        List<RegisterKey> keys = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
             Subject subject = new Subject(random.nextInt(2) == 0 ? 1 : random.nextInt(1, 256), id(random));
-            keys.add(new EdgeKey(subject, id(random)));
+            keys.add(new RegisterKey(subject, id(random)));
         }
-        List<EdgeKey> byRow = new ArrayList<>(keys);
+        List<RegisterKey> byRow = new ArrayList<>(keys);
         byRow.sort((a, b) -> Arrays.compareUnsigned(row(a), row(b)));
         assertThat(byRow).isSorted();
-        assertThat(keys).allSatisfy(key -> assertThat(Keys.edge(row(key))).isEqualTo(key));
+        assertThat(keys).allSatisfy(key -> assertThat(Keys.register(row(key))).isEqualTo(key));
     }
 
-    private static byte[] row(EdgeKey key) {
-        return Keys.edge(new ByteWriter(1), 7, key).toBytes();
+    private static byte[] row(RegisterKey key) {
+        return Keys.register(new ByteWriter(1), 7, key).toBytes();
     }
 
     private static String id(SplittableRandom random) {
@@ -45,7 +45,7 @@ class KeysTest {
 
     @Test
     void rowsOfOneMemberAreNewestFirst() {
-        EdgeKey key = EdgeKey.like("post", "user");
+        RegisterKey key = RegisterKey.like("post", "user");
         byte[] older =
                 Keys.member(new ByteWriter(1), key, new HybridTimestamp(255)).toBytes();
         byte[] newer =
@@ -59,15 +59,15 @@ class KeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "a\0b", "\u0085", "\ud800", "a\udc00", "\n"})
     void idThatWouldBreakTheOrderIsRefused(String id) {
-        assertThatThrownBy(() -> row(EdgeKey.like(id, "user"))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> row(EdgeKey.like("post", id))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> row(RegisterKey.like(id, "user"))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> row(RegisterKey.like("post", id))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void idThatIsTooLongIsRefused() {
-        assertThatThrownBy(() -> row(EdgeKey.like("x".repeat(129), "user")))
+        assertThatThrownBy(() -> row(RegisterKey.like("x".repeat(129), "user")))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> row(EdgeKey.like("post", "é".repeat(65))))
+        assertThatThrownBy(() -> row(RegisterKey.like("post", "é".repeat(65))))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

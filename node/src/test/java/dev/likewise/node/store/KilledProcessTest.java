@@ -3,14 +3,15 @@ package dev.likewise.node.store;
 import static dev.likewise.node.store.StoreFiles.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
-import dev.likewise.replication.port.CommitDraft;
+import dev.likewise.node.api.TapOutcome;
+import dev.likewise.replication.store.CommitDraft;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,12 +54,12 @@ class KilledProcessTest {
 
         private static void commit(RocksNodeStore store, long n) {
             CommitDraft first = CommitDraft.of(store, 0)
-                    .put(EdgeKey.like("post", "user-" + n), CommitDraft.liked(A, n))
+                    .put(RegisterKey.like("post", "user-" + n), CommitDraft.liked(A, n))
                     .column(Subject.post("post"), A, new PnCounter(n, 0))
                     .record(A, 100);
             CommitDraft second = CommitDraft.of(store, 1).record(A, 2_000);
             Receipt receipt = new Receipt(
-                    "user-" + n, ReceiptKey.of("key"), n, Receipt.Kind.CHANGED, true, new Stamp(TIME, A), n);
+                    "user-" + n, ReceiptKey.of("key"), n, new TapOutcome(TapOutcome.Kind.CHANGED, true, new Stamp(TIME, A), n));
             store.commit(List.of(first.build(), second.build()), List.of(receipt), n * RECEIPTS_EVERY_MILLIS);
         }
     }
@@ -85,9 +86,9 @@ class KilledProcessTest {
         assertThat(store.shard(0).columns(Subject.post("post")).count()).isEqualTo(held);
         assertThat(store.shard(0).records(A, 0, Integer.MAX_VALUE)).hasSize((int) held);
         assertThat(store.shard(1).records(A, 0, Integer.MAX_VALUE)).hasSize((int) held);
-        int[] edges = {0};
-        store.shard(0).forEachRegister((key, register) -> edges[0]++);
-        assertThat(edges[0]).isEqualTo((int) held);
+        int[] registers = {0};
+        store.shard(0).forEachRegister((key, stored) -> registers[0]++);
+        assertThat(registers[0]).isEqualTo((int) held);
         for (long n = Math.max(1, held - KEPT); n <= held + 1; n++) {
             assertThat(store.receipt("user-" + n, ReceiptKey.of("key")).isPresent())
                     .as("the receipt of commit %s of %s", n, held)

@@ -3,13 +3,14 @@ package dev.likewise.node.store;
 import static dev.likewise.node.store.StoreFiles.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Receipt;
 import dev.likewise.node.api.ReceiptKey;
-import dev.likewise.replication.port.CommitDraft;
+import dev.likewise.node.api.TapOutcome;
+import dev.likewise.replication.store.CommitDraft;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,9 +48,9 @@ class ReceiptsTest {
         store = StoreFiles.open(dir);
     }
 
-    private static Receipt receipt(String user, String key, Receipt.Kind kind) {
-        Stamp version = kind == Receipt.Kind.NOT_LIKED ? Stamp.NEVER : VERSION;
-        return new Receipt(user, ReceiptKey.of(key), -7, kind, kind == Receipt.Kind.CHANGED, version, 300);
+    private static Receipt receipt(String user, String key, TapOutcome.Kind kind) {
+        Stamp version = kind == TapOutcome.Kind.NOT_LIKED ? Stamp.NEVER : VERSION;
+        return new Receipt(user, ReceiptKey.of(key), -7, new TapOutcome(kind, kind == TapOutcome.Kind.CHANGED, version, 300));
     }
 
     private void keep(Receipt receipt, long wallMillis) {
@@ -62,12 +63,12 @@ class ReceiptsTest {
 
     @Test
     void everyKindIsReadAsItWasWritten() {
-        for (Receipt.Kind kind : Receipt.Kind.values()) {
+        for (TapOutcome.Kind kind : TapOutcome.Kind.values()) {
             keep(receipt("u", kind.name(), kind), NOON);
         }
         reopen();
 
-        for (Receipt.Kind kind : Receipt.Kind.values()) {
+        for (TapOutcome.Kind kind : TapOutcome.Kind.values()) {
             assertThat(store.receipt("u", ReceiptKey.of(kind.name()))).contains(receipt("u", kind.name(), kind));
         }
         assertThat(store.receipt("u", ReceiptKey.of("another"))).isEmpty();
@@ -77,39 +78,39 @@ class ReceiptsTest {
     @Test
     void aReceiptStandsOrFallsWithItsTap() {
         CommitDraft draft = CommitDraft.of(store, 0)
-                .put(EdgeKey.like("p", "u"), CommitDraft.liked(A, 1))
+                .put(RegisterKey.like("p", "u"), CommitDraft.liked(A, 1))
                 .record(A, 100);
-        store.commit(List.of(draft.build()), List.of(receipt("u", "k", Receipt.Kind.CHANGED)), NOON);
+        store.commit(List.of(draft.build()), List.of(receipt("u", "k", TapOutcome.Kind.CHANGED)), NOON);
         store.sync();
         reopen();
 
         assertThat(isKept("k")).isTrue();
         assertThat(store.shard(0)
-                        .registers(List.of(EdgeKey.like("p", "u")))
+                        .registers(List.of(RegisterKey.like("p", "u")))
                         .get(0)
-                        .edge()
+                        .register()
                         .present())
                 .isTrue();
     }
 
     @Test
     void aDayIsForgottenWhenALaterOneBegins() {
-        keep(receipt("u", "first", Receipt.Kind.CHANGED), NOON);
-        keep(receipt("u", "second", Receipt.Kind.CHANGED), NOON + DAY);
+        keep(receipt("u", "first", TapOutcome.Kind.CHANGED), NOON);
+        keep(receipt("u", "second", TapOutcome.Kind.CHANGED), NOON + DAY);
         assertThat(isKept("first")).as("up to a day old").isTrue();
-        keep(receipt("u", "third", Receipt.Kind.CHANGED), NOON + 2 * DAY);
+        keep(receipt("u", "third", TapOutcome.Kind.CHANGED), NOON + 2 * DAY);
 
         assertThat(List.of(isKept("first"), isKept("second"), isKept("third"))).containsExactly(false, true, true);
         reopen();
         assertThat(List.of(isKept("first"), isKept("second"), isKept("third"))).containsExactly(false, true, true);
-        keep(receipt("u", "later", Receipt.Kind.CHANGED), NOON + 9 * DAY);
+        keep(receipt("u", "later", TapOutcome.Kind.CHANGED), NOON + 9 * DAY);
         assertThat(isKept("third")).isFalse();
     }
 
     @Test
     void aClockThatIsSetBackHidesNothing() {
-        keep(receipt("u", "of tomorrow", Receipt.Kind.CHANGED), NOON + DAY);
-        keep(receipt("u", "of today", Receipt.Kind.CHANGED), NOON);
+        keep(receipt("u", "of tomorrow", TapOutcome.Kind.CHANGED), NOON + DAY);
+        keep(receipt("u", "of today", TapOutcome.Kind.CHANGED), NOON);
 
         assertThat(isKept("of tomorrow")).isTrue();
         reopen();

@@ -1,8 +1,8 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.replication.port.NodeStore;
-import dev.likewise.replication.port.NodeStoreConformance;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.NodeStoreConformance;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,6 +2,7 @@ package dev.likewise.node.store;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.config.Settings.StoreSettings;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.NavigableMap;
@@ -16,7 +17,7 @@ final class StoreFiles {
     static final StoreIdentity IDENTITY = new StoreIdentity("test", PLACEMENT, A);
 
     /** Small, so that tests also flush and compact. */
-    static final StoreOptions SMALL = new StoreOptions(4 << 20, 4 << 20, 16 << 20, 64, 2, 86_400_000);
+    static final StoreSettings SMALL = new StoreSettings(4 << 20, 4 << 20, 16 << 20, 64, 2, 86_400_000);
 
     private static final byte[] BEYOND = new byte[512];
 

@@ -1,17 +1,17 @@
 package dev.likewise.node.store;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.MemberRowWrite;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.MemberRowWrite;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +37,12 @@ public final class Tampering implements AutoCloseable {
         return store.identity().replica();
     }
 
-    private int shard(EdgeKey key) {
+    private int shard(RegisterKey key) {
         return store.identity().placement().shardOf(key);
     }
 
-    public Edge edge(EdgeKey key) {
-        return store.shard(shard(key)).registers(List.of(key)).get(0).edge();
+    public Register register(RegisterKey key) {
+        return store.shard(shard(key)).registers(List.of(key)).get(0).register();
     }
 
     /** Moves a column of a post whose likes are in one shard. */
@@ -55,29 +55,29 @@ public final class Tampering implements AutoCloseable {
     }
 
     /** Erases a register, and nothing else. */
-    public void eraseEdge(EdgeKey key) {
-        writeEdge(key, Register.NONE);
+    public void eraseEdge(RegisterKey key) {
+        writeEdge(key, StoredRegister.NONE);
     }
 
     /** Makes a present register an absent one of the same stamp, and changes nothing else. */
-    public void flipEdge(EdgeKey key) {
-        Edge edge = edge(key);
+    public void flipEdge(RegisterKey key) {
+        Register register = register(key);
         writeEdge(
                 key,
-                Register.of(
-                        new Edge(
-                                edge.stamp(),
+                StoredRegister.of(
+                        new Register(
+                                register.stamp(),
                                 false,
-                                edge.credits().plus(edge.stamp().replica(), -1)),
+                                register.credits().plus(register.stamp().replica(), -1)),
                         1));
     }
 
-    private void writeEdge(EdgeKey key, Register after) {
-        commit(shard(key), List.of(new EdgeWrite(key, Register.NONE, after)), new TreeMap<>(), List.of());
+    private void writeEdge(RegisterKey key, StoredRegister after) {
+        commit(shard(key), List.of(new RegisterWrite(key, StoredRegister.NONE, after)), new TreeMap<>(), List.of());
     }
 
     /** Makes or erases the row of a member's list. */
-    public void memberRow(EdgeKey key, HybridTimestamp time, boolean there) {
+    public void memberRow(RegisterKey key, HybridTimestamp time, boolean there) {
         commit(shard(key), List.of(), new TreeMap<>(), List.of(new MemberRowWrite(MemberRow.of(key, time), there)));
     }
 
@@ -88,13 +88,13 @@ public final class Tampering implements AutoCloseable {
 
     private void commit(
             int shard,
-            List<EdgeWrite> edges,
+            List<RegisterWrite> registers,
             NavigableMap<Subject, NavigableMap<ReplicaId, PnCounter>> columns,
             List<MemberRowWrite> rows) {
         List<StoredRecord> none = List.of();
         store.commit(List.of(new Commit(
                 shard,
-                edges,
+                registers,
                 columns,
                 none,
                 Map.of(),
@@ -109,9 +109,10 @@ public final class Tampering implements AutoCloseable {
     }
 
     /** Flips the bit that says whether a register is present, in the row as it is on the disk. */
-    public static void garbleEdge(Path dir, int shard, EdgeKey key) {
+    public static void garbleEdge(Path dir, int shard, RegisterKey key) {
         try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL)) {
-            byte[] row = Keys.edge(new ByteWriter(Keys.CAPACITY), shard, key).toBytes();
+            byte[] row =
+                    Keys.register(new ByteWriter(Keys.CAPACITY), shard, key).toBytes();
             byte[] value = database.get(Family.EDGES, row);
             // Time, a number below 128, flags.
             value[Long.BYTES + 1] ^= 1;

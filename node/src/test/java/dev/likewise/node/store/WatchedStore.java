@@ -1,10 +1,10 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.MemberTable;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.NodeStore;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.likewise.replication.driver;
 
-import dev.likewise.replication.port.NodeStore;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.store.NodeStore;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +18,7 @@ public record CommittedStep(List<Outcome> outcomes, boolean written) {
      * before it, and those were released before it.
      *
      * @return whether the store was synced
-     * @throws dev.likewise.replication.port.StoreException if the steps may not be durable; then none may be released
+     * @throws dev.likewise.replication.store.StoreException if the steps may not be durable; then none may be released
      */
     public static boolean sync(List<CommittedStep> steps, NodeStore store) {
         boolean needed = steps.stream().anyMatch(CommittedStep::written);

@@ -2,14 +2,14 @@ package dev.likewise.replication.driver;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.NodeStore;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.NodeStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -33,7 +33,7 @@ public final class ReplicaDriver {
          * @param commits of the shards that have changed, may be empty
          * @param outcomes of all shards that were stepped
          * @return whether anything was written
-         * @throws dev.likewise.replication.port.StoreException if nothing was written
+         * @throws dev.likewise.replication.store.StoreException if nothing was written
          */
         boolean commit(List<Commit> commits, List<Outcome> outcomes);
     }
@@ -159,7 +159,7 @@ public final class ReplicaDriver {
      *
      * @param now the time of the whole step
      * @return what waits for a sync
-     * @throws dev.likewise.replication.port.StoreException if nothing was written, or the store cannot be read. The inputs
+     * @throws dev.likewise.replication.store.StoreException if nothing was written, or the store cannot be read. The inputs
      *     are still there for {@link #abandon}, and the replicas must be made again.
      */
     public CommittedStep step(Now now, Committer committer) {

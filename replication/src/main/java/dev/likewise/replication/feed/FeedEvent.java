@@ -1,6 +1,6 @@
 package dev.likewise.replication.feed;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 
 /**
@@ -12,7 +12,7 @@ import dev.likewise.crdt.Stamp;
  * @param delta by how much; 1 for a like that was made, −1 for one that was removed, never 0
  * @param stamp when and by whom: of a tap its version, of a correction the moment of its record
  */
-public record FeedEvent(Place place, Type type, EdgeKey key, int delta, Stamp stamp) {
+public record FeedEvent(Place place, Type type, RegisterKey key, int delta, Stamp stamp) {
     /** Why a credit moved. */
     public enum Type {
         /** A tap here liked what was not liked here. */

@@ -1,10 +1,18 @@
 package dev.likewise.replication.feed;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
+import dev.likewise.replication.wire.RecordReader;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /**
  * Reads a replica's feed: the logs of all its shards, each in its order, merged by the time of the records as far as they
@@ -58,5 +66,162 @@ public final class FeedReader {
             seqs.add(Math.min(kept, end.seq(shard)));
         }
         return FeedPosition.behind(seqs);
+    }
+
+    /** Puts one page together, from the logs that have something new. */
+    private static final class PageWalk {
+        private final FeedPosition after;
+        private final FeedPosition end;
+        private final int limit;
+        private final PriorityQueue<ShardLog> byTime;
+        private final List<FeedPage.Entry> entries = new ArrayList<>();
+        private FeedPosition at;
+        private long bytes;
+
+        PageWalk(FeedPosition after, FeedPosition end, int limit, List<ShardLog> unseen) {
+            this.after = after;
+            this.end = end;
+            this.limit = limit;
+            this.at = after;
+            // A record that was begun comes first: a position can be within one only.
+            byTime = new PriorityQueue<>(
+                    Math.max(1, unseen.size()),
+                    Comparator.<ShardLog, Boolean>comparing(log -> !isBegun(log))
+                            .thenComparing(ShardLog::committedAt)
+                            .thenComparing(ShardLog::shard));
+            for (ShardLog log : unseen) {
+                if (log.advance()) {
+                    byTime.add(log);
+                }
+            }
+        }
+
+        private boolean isBegun(ShardLog log) {
+            return after.rows(log.shard()) > 0 && log.seq() == after.seq(log.shard()) + 1;
+        }
+
+        FeedPage page() {
+            while (!byTime.isEmpty() && entries.size() < limit && bytes < FeedReader.PAGE_BYTES) {
+                ShardLog log = byTime.poll();
+                bytes += log.bytes();
+                if (!take(log) || !goOn(log)) {
+                    break;
+                }
+            }
+            return new FeedPage(entries, at, at.isBefore(end));
+        }
+
+        /** Takes a record's events; false if not all had room. */
+        private boolean take(ShardLog log) {
+            int seen = isBegun(log) ? after.rows(log.shard()) : 0;
+            List<FeedEvent> events = log.events().stream()
+                    .filter(event -> event.place().row() >= seen)
+                    .toList();
+            FeedPosition past = at.past(log.shard(), log.seq());
+            for (int i = 0; i < events.size(); i++) {
+                if (entries.size() == limit) {
+                    return false;
+                }
+                FeedEvent event = events.get(i);
+                at = i == events.size() - 1 ? past : at.within(event.place());
+                entries.add(new FeedPage.Entry(event, at));
+            }
+            at = past;
+            return true;
+        }
+
+        /** Has the log's next record wait its turn; false if it was trimmed meanwhile, which the next page will say. */
+        private boolean goOn(ShardLog log) {
+            try {
+                if (log.advance()) {
+                    byTime.add(log);
+                }
+                return true;
+            } catch (TrimmedException e) {
+                return false;
+            }
+        }
+    }
+
+    /** The durable rest of one shard's own log, a record at a time. */
+    private static final class ShardLog {
+        private final ReplicaId self;
+        private final ShardReader store;
+        private final int shard;
+        private final long end;
+        private final Deque<StoredRecord> held = new ArrayDeque<>();
+        private long readTo;
+        private int holdBytes = 1;
+        private StoredRecord at;
+        private DecodedRecord decoded;
+
+        /**
+         * @param after the number of the record before the first one wanted
+         * @param end the number of the last one, above {@code after}
+         */
+        ShardLog(ReplicaId self, ShardReader store, int shard, long after, long end) {
+            this.self = self;
+            this.store = store;
+            this.shard = shard;
+            this.readTo = after;
+            this.end = end;
+        }
+
+        /** Reads about so many bytes at once. */
+        void holdAtMost(int bytes) {
+            holdBytes = Math.max(1, bytes);
+        }
+
+        /**
+         * Goes to the next record; false at the end.
+         *
+         * @throws TrimmedException if it is not kept any more
+         */
+        boolean advance() {
+            if (held.isEmpty() && readTo < end) {
+                List<StoredRecord> read = store.records(self, readTo, holdBytes);
+                if (read.isEmpty()) {
+                    throw new TrimmedException(shard, readTo + 1);
+                }
+                held.addAll(read);
+                readTo = read.get(read.size() - 1).seq();
+            }
+            at = held.pollFirst();
+            if (at == null || at.seq() > end) {
+                return false;
+            }
+            decoded = RecordReader.read(at);
+            return true;
+        }
+
+        int shard() {
+            return shard;
+        }
+
+        long seq() {
+            return at.seq();
+        }
+
+        int bytes() {
+            return at.bytes().length;
+        }
+
+        /** The origin's clock when the record was made; never falls from one to the next. */
+        HybridTimestamp committedAt() {
+            return decoded.committedAt();
+        }
+
+        List<FeedEvent> events() {
+            return RecordEvents.of(shard, at, decoded);
+        }
+    }
+
+    /** Events behind a position are not kept any more. Without a stack trace: it is an answer, not a fault. */
+    public static final class TrimmedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        TrimmedException(int shard, long seq) {
+            super("record " + seq + " of shard " + shard + " is not kept any more", null, false, false);
+        }
     }
 }

@@ -1,11 +1,11 @@
 package dev.likewise.replication.feed;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.replication.feed.FeedEvent.Place;
-import dev.likewise.replication.port.StoredRecord;
-import dev.likewise.replication.wire.DecodedRecord;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,10 +24,10 @@ public final class RecordEvents {
         for (DecodedRecord.Tap tap : record.taps()) {
             Place place = new Place(shard, stored.seq(), row++);
             if (tap.changed() && isLike(tap.key())) {
-                boolean liked = tap.edge().present();
+                boolean liked = tap.register().present();
                 FeedEvent.Type type = liked ? FeedEvent.Type.LIKE_CREATED : FeedEvent.Type.LIKE_REMOVED;
                 events.add(new FeedEvent(
-                        place, type, tap.key(), liked ? 1 : -1, tap.edge().stamp()));
+                        place, type, tap.key(), liked ? 1 : -1, tap.register().stamp()));
             }
         }
         Stamp sealed = new Stamp(record.committedAt(), stored.origin());
@@ -41,7 +41,7 @@ public final class RecordEvents {
         return events;
     }
 
-    private static boolean isLike(EdgeKey key) {
+    private static boolean isLike(RegisterKey key) {
         return key.subject().relation() == Relation.LIKE;
     }
 }

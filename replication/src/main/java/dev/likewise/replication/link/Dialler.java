@@ -1,6 +1,7 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Gossip.LinkStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

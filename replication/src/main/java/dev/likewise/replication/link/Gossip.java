@@ -4,6 +4,7 @@ import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.link.Links.Link;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
@@ -11,6 +12,7 @@ import dev.likewise.replication.proto.Report;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
@@ -413,5 +415,38 @@ public final class Gossip {
         String name =
                 target.peer() == null ? nameOf(target.address) : target.peer().toString();
         return new LinkStatus(name, target.address, false, target.reason(), true, -1, -1, 0, -1, List.of());
+    }
+
+    /**
+     * One peer or configured address as an operator sees it. Immutable.
+     *
+     * @param peer the replica id, or the address while that is not known
+     * @param address where it is dialled, or was accepted from
+     * @param up whether a link stands
+     * @param reason why not; empty if up
+     * @param dialled whether this side dialled
+     * @param link the driver's id of the link, −1 if none
+     * @param roundTripMicros smallest of the last pings, −1 if none
+     * @param clockOffsetMicros the peer's wall clock minus this one's, by the fastest of the last pings
+     * @param lastHeardTicks when a frame last came, in the ticks of {@code Now}
+     * @param views what the peer says of each shard, by number; empty if nothing yet
+     */
+    public record LinkStatus(
+            String peer,
+            String address,
+            boolean up,
+            String reason,
+            boolean dialled,
+            long link,
+            long roundTripMicros,
+            long clockOffsetMicros,
+            long lastHeardTicks,
+            List<PeerView> views) {
+        /** The reason as long as the first attempt is not over. */
+        public static final String NOT_DIALLED = "not dialled yet";
+
+        public LinkStatus {
+            views = List.copyOf(views);
+        }
     }
 }

@@ -1,13 +1,13 @@
 package dev.likewise.replication.memory;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +30,7 @@ final class ContractCheck {
 
     static void check(Commit commit, ShardImage held, Set<ReplicaId> retired) {
         ContractCheck check = new ContractCheck(commit, held, retired);
-        check.edges();
+        check.registers();
         check.columns();
         check.records();
         check.trims();
@@ -38,9 +38,9 @@ final class ContractCheck {
     }
 
     /** Each key once, and replaced by someone who knows what is there. */
-    private void edges() {
-        Set<EdgeKey> seen = new HashSet<>();
-        for (EdgeWrite write : commit.edges()) {
+    private void registers() {
+        Set<RegisterKey> seen = new HashSet<>();
+        for (RegisterWrite write : commit.registers()) {
             require(seen.add(write.key()), write.key(), "written twice", "once a commit");
             require(
                     write.before().equals(held.register(write.key())),

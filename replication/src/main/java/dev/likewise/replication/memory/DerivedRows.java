@@ -1,20 +1,21 @@
 package dev.likewise.replication.memory;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.MemberRowWrite;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.Tombstone;
+import dev.likewise.replication.store.Commit.MemberRowWrite;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader.Tombstone;
+import dev.likewise.replication.store.StoredRegister;
+import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The rows that follow from the registers of one shard: each present edge in its member's list, each tombstone queued. */
+/** The rows that follow from the registers of one shard: each present register in its member's list, each tombstone queued. */
 final class DerivedRows {
-    private static final EdgeKey FIRST_KEY = EdgeKey.like("\1", "\1");
+    private static final RegisterKey FIRST_KEY = RegisterKey.like("\1", "\1");
 
     private final NavigableSet<MemberRow> members;
     private final NavigableSet<TombstoneRow> tombstones;
@@ -33,30 +34,30 @@ final class DerivedRows {
         return new DerivedRows(this);
     }
 
-    void replace(EdgeKey key, Register before, Register after) {
+    void replace(RegisterKey key, StoredRegister before, StoredRegister after) {
         drop(key, before);
         add(key, after);
     }
 
-    private void drop(EdgeKey key, Register register) {
-        if (register.edge().present()) {
-            members.remove(MemberRow.of(key, register.edge().since()));
-        } else if (register.edge().isTombstone()) {
-            tombstones.remove(tombstone(key, register));
+    private void drop(RegisterKey key, StoredRegister stored) {
+        if (stored.register().present()) {
+            members.remove(MemberRow.of(key, stored.register().since()));
+        } else if (stored.register().isTombstone()) {
+            tombstones.remove(tombstone(key, stored));
         }
     }
 
-    private void add(EdgeKey key, Register register) {
-        if (register.edge().present()) {
-            members.add(MemberRow.of(key, register.edge().since()));
-        } else if (register.edge().isTombstone()) {
-            tombstones.add(tombstone(key, register));
+    private void add(RegisterKey key, StoredRegister stored) {
+        if (stored.register().present()) {
+            members.add(MemberRow.of(key, stored.register().since()));
+        } else if (stored.register().isTombstone()) {
+            tombstones.add(tombstone(key, stored));
         }
     }
 
-    private static TombstoneRow tombstone(EdgeKey key, Register register) {
-        Edge edge = register.edge();
-        return new TombstoneRow(edge.stamp().replica(), register.tombstoneSeq(), key);
+    private static TombstoneRow tombstone(RegisterKey key, StoredRegister stored) {
+        Register register = stored.register();
+        return new TombstoneRow(register.stamp().replica(), stored.tombstoneSeq(), key);
     }
 
     /** Those that one origin's log brought, up to a record; a view. */
@@ -85,5 +86,23 @@ final class DerivedRows {
 
     NavigableSet<TombstoneRow> tombstones() {
         return new TreeSet<>(tombstones);
+    }
+
+    /**
+     * A derived row: a tombstone in the queue of those to be purged. Sorted by origin and the record that brought it.
+     *
+     * @param origin whose log brought it
+     * @param seq the number of the record in that log
+     * @param key where it stands
+     */
+    public record TombstoneRow(ReplicaId origin, long seq, RegisterKey key) implements Comparable<TombstoneRow> {
+        private static final Comparator<TombstoneRow> ORDER = Comparator.comparing(TombstoneRow::origin)
+                .thenComparingLong(TombstoneRow::seq)
+                .thenComparing(TombstoneRow::key);
+
+        @Override
+        public int compareTo(TombstoneRow other) {
+            return ORDER.compare(this, other);
+        }
     }
 }

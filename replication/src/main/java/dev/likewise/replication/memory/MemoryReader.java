@@ -1,23 +1,29 @@
 package dev.likewise.replication.memory;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.LogExtent;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StagedSnapshot;
-import dev.likewise.replication.port.StoredRecord;
-import dev.likewise.replication.port.Tombstone;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
+import dev.likewise.replication.store.ShardReader.Tombstone;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Reads one shard under the store's lock; visits read a copy, so that visitors may take their time or commit. */
 final class MemoryReader implements ShardReader {
@@ -35,7 +41,7 @@ final class MemoryReader implements ShardReader {
     }
 
     @Override
-    public List<Register> registers(List<EdgeKey> keys) {
+    public List<StoredRegister> registers(List<RegisterKey> keys) {
         return read(image -> keys.stream().map(image::register).toList());
     }
 
@@ -53,23 +59,24 @@ final class MemoryReader implements ShardReader {
     }
 
     @Override
-    public void forEachRegister(BiConsumer<EdgeKey, Register> visitor) {
-        visit(read(image -> Moment.of(image.registers)), visitor);
+    public void forEachRegister(BiConsumer<RegisterKey, StoredRegister> visitor) {
+        visit(read(image -> Rows.of(image.registers)), visitor);
     }
 
     @Override
-    public void forEachRegisterOf(Subject subject, BiConsumer<EdgeKey, Register> visitor) {
-        visit(read(image -> Moment.of(image.registersOf(subject))), visitor);
+    public void forEachRegisterOf(Subject subject, BiConsumer<RegisterKey, StoredRegister> visitor) {
+        visit(read(image -> Rows.of(image.registersOf(subject))), visitor);
     }
 
     @Override
     public List<PresentMember> presentMembers(Subject subject, String after, int limit) {
-        return read(image -> image.registersOf(subject).tailMap(new EdgeKey(subject, after), false).entrySet().stream()
-                .filter(entry -> entry.getValue().edge().present())
-                .limit(limit)
-                .map(entry -> new PresentMember(
-                        entry.getKey().member(), entry.getValue().edge()))
-                .toList());
+        return read(
+                image -> image.registersOf(subject).tailMap(new RegisterKey(subject, after), false).entrySet().stream()
+                        .filter(entry -> entry.getValue().register().present())
+                        .limit(limit)
+                        .map(entry -> new PresentMember(
+                                entry.getKey().member(), entry.getValue().register()))
+                        .toList());
     }
 
     @Override
@@ -97,19 +104,19 @@ final class MemoryReader implements ShardReader {
 
     @Override
     public ShardMoment moment() {
-        return read(image -> new MemoryMoment(store, image));
+        return read(image -> new Moment(store, image));
     }
 
     @Override
     public void forEachColumns(BiConsumer<Subject, PnVector> visitor) {
-        visit(read(image -> Moment.of(image.columns)), visitor);
+        visit(read(image -> Rows.of(image.columns)), visitor);
     }
 
     private <T> T read(Function<ShardImage, T> reading) {
         return store.read(disk -> reading.apply(disk.shard(shard)));
     }
 
-    private <K, V> void visit(Moment<K, V> moment, BiConsumer<K, V> visitor) {
+    private <K, V> void visit(Rows<K, V> moment, BiConsumer<K, V> visitor) {
         for (int i = 0; i < moment.keys().size(); i++) {
             store.requireOpen();
             visitor.accept(moment.keys().get(i), moment.values().get(i));
@@ -117,9 +124,93 @@ final class MemoryReader implements ShardReader {
     }
 
     /** A map's content at one moment, cheaper than a map. */
-    private record Moment<K, V>(List<K> keys, List<V> values) {
-        static <K, V> Moment<K, V> of(Map<K, V> map) {
-            return new Moment<>(new ArrayList<>(map.keySet()), new ArrayList<>(map.values()));
+    private record Rows<K, V>(List<K> keys, List<V> values) {
+        static <K, V> Rows<K, V> of(Map<K, V> map) {
+            return new Rows<>(new ArrayList<>(map.keySet()), new ArrayList<>(map.values()));
+        }
+    }
+
+    /** A copy of one shard. */
+    private static final class Moment implements ShardMoment {
+        private final MemoryNodeStore store;
+        private final ShardState state;
+        private final NavigableMap<RegisterKey, StoredRegister> registers;
+        private final NavigableMap<Subject, PnVector> columns;
+        private final Set<MemberRow> memberRows;
+        private boolean closed;
+
+        Moment(MemoryNodeStore store, ShardImage image) {
+            this.store = store;
+            state = image.state();
+            registers = new TreeMap<>(image.registers);
+            columns = new TreeMap<>(image.columns);
+            memberRows = image.derived.members();
+        }
+
+        @Override
+        public ShardState state() {
+            requireOpen();
+            return state;
+        }
+
+        @Override
+        public PnVector columns(Subject subject) {
+            requireOpen();
+            return columns.getOrDefault(subject, PnVector.EMPTY);
+        }
+
+        @Override
+        public List<SubjectColumns> columns(Optional<Subject> after, int limit) {
+            requireOpen();
+            return after.map(subject -> columns.tailMap(subject, false)).orElse(columns).entrySet().stream()
+                    .limit(limit)
+                    .map(row -> new SubjectColumns(row.getKey(), row.getValue()))
+                    .toList();
+        }
+
+        @Override
+        public List<KeyedRegister> registers(Optional<RegisterKey> after, int limit) {
+            requireOpen();
+            return first(after.map(key -> registers.tailMap(key, false)).orElse(registers), limit);
+        }
+
+        @Override
+        public List<KeyedRegister> registers(Subject subject, String after, int limit) {
+            requireOpen();
+            return first(ShardImage.of(subject, after, registers), limit);
+        }
+
+        private static List<KeyedRegister> first(NavigableMap<RegisterKey, StoredRegister> rows, int limit) {
+            return rows.entrySet().stream()
+                    .limit(limit)
+                    .map(row -> new KeyedRegister(row.getKey(), row.getValue()))
+                    .toList();
+        }
+
+        @Override
+        public List<StoredRegister> registers(List<RegisterKey> keys) {
+            requireOpen();
+            return keys.stream()
+                    .map(key -> registers.getOrDefault(key, StoredRegister.NONE))
+                    .toList();
+        }
+
+        @Override
+        public Set<MemberRow> memberRows(Collection<MemberRow> rows) {
+            requireOpen();
+            return rows.stream().filter(memberRows::contains).collect(Collectors.toSet());
+        }
+
+        private void requireOpen() {
+            store.requireOpen();
+            if (closed) {
+                throw new IllegalStateException("the moment is closed");
+            }
+        }
+
+        @Override
+        public void close() {
+            closed = true;
         }
     }
 }

@@ -1,42 +1,46 @@
 package dev.likewise.replication.memory;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.MemberRowWrite;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StageWrite;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit.MemberRowWrite;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** What one shard holds now. Knows nothing of what is durable; whoever applies a commit keeps the change to undo it. */
 final class ShardImage {
-    final NavigableMap<EdgeKey, Register> registers;
+    final NavigableMap<RegisterKey, StoredRegister> registers;
     final NavigableMap<Subject, PnVector> columns;
-    final ShardLog log;
+    final Log log;
     final DerivedRows derived;
-    final StageImage stage;
+    final Stage stage;
     private ShardState state;
     private long bytes;
 
     ShardImage() {
         registers = new TreeMap<>();
         columns = new TreeMap<>();
-        log = new ShardLog();
+        log = new Log();
         derived = new DerivedRows();
-        stage = new StageImage();
+        stage = new Stage();
         state = ShardState.EMPTY;
     }
 
@@ -62,8 +66,8 @@ final class ShardImage {
         return bytes;
     }
 
-    Register register(EdgeKey key) {
-        return registers.getOrDefault(key, Register.NONE);
+    StoredRegister register(RegisterKey key) {
+        return registers.getOrDefault(key, StoredRegister.NONE);
     }
 
     PnVector columnsOf(Subject subject) {
@@ -71,15 +75,15 @@ final class ShardImage {
     }
 
     /** The registers of one subject, a view: an id and a NUL is the next id that could be. */
-    NavigableMap<EdgeKey, Register> registersOf(Subject subject) {
+    NavigableMap<RegisterKey, StoredRegister> registersOf(Subject subject) {
         return of(subject, "", registers);
     }
 
     /** Those of one subject behind a member, a view. */
-    static NavigableMap<EdgeKey, Register> of(
-            Subject subject, String after, NavigableMap<EdgeKey, Register> registers) {
+    static NavigableMap<RegisterKey, StoredRegister> of(
+            Subject subject, String after, NavigableMap<RegisterKey, StoredRegister> registers) {
         Subject next = new Subject(subject.relation(), subject.id() + '\0');
-        return registers.subMap(new EdgeKey(subject, after), false, new EdgeKey(next, ""), false);
+        return registers.subMap(new RegisterKey(subject, after), false, new RegisterKey(next, ""), false);
     }
 
     /**
@@ -92,7 +96,7 @@ final class ShardImage {
         ContractCheck.check(commit, this, retired);
         Map<Subject, PnVector> columnsBefore = new TreeMap<>();
         ShardState stateBefore = state;
-        commit.edges().forEach(write -> put(write.key(), write.before(), write.after()));
+        commit.registers().forEach(write -> put(write.key(), write.before(), write.after()));
         commit.columns().forEach((subject, written) -> columnsBefore.put(subject, write(subject, written)));
         commit.records().forEach(this::add);
         List<StoredRecord> trimmed = new ArrayList<>();
@@ -105,7 +109,7 @@ final class ShardImage {
         state = commit.state();
         return new Change(
                 commit.shard(),
-                List.copyOf(commit.edges()),
+                List.copyOf(commit.registers()),
                 columnsBefore,
                 List.copyOf(commit.records()),
                 trimmed,
@@ -117,7 +121,7 @@ final class ShardImage {
     /** Takes back the change that was applied last. */
     void undo(Change change) {
         change.memberRowsBefore().forEach(derived::write);
-        for (EdgeWrite write : change.edges()) {
+        for (RegisterWrite write : change.registers()) {
             put(write.key(), write.after(), write.before());
         }
         change.columnsBefore().forEach(this::put);
@@ -127,7 +131,7 @@ final class ShardImage {
         state = change.stateBefore();
     }
 
-    private void put(EdgeKey key, Register before, Register after) {
+    private void put(RegisterKey key, StoredRegister before, StoredRegister after) {
         if (after.isNone()) {
             registers.remove(key);
         } else {
@@ -166,5 +170,175 @@ final class ShardImage {
     private void remove(StoredRecord record) {
         log.remove(record);
         bytes -= RowSizes.of(record);
+    }
+
+    /**
+     * What it takes to undo one commit of one shard, the size of the commit and not of the shard.
+     *
+     * @param shard the shard's number
+     * @param registers what was replaced
+     * @param columnsBefore the columns of the subjects that were written, before
+     * @param records what was added to the log
+     * @param trimmed what was erased from the log
+     * @param stageBefore what takes back the changes of the stage, in the order in which it is to be applied
+     * @param memberRowsBefore what takes back the rows that were made anew, in the order in which it is to be applied
+     * @param stateBefore the shard's state before
+     */
+    record Change(
+            int shard,
+            List<RegisterWrite> registers,
+            Map<Subject, PnVector> columnsBefore,
+            List<StoredRecord> records,
+            List<StoredRecord> trimmed,
+            List<StageWrite> stageBefore,
+            List<MemberRowWrite> memberRowsBefore,
+            ShardState stateBefore) {}
+
+    /** The log records of one shard, by origin and number. There are gaps where a snapshot took the place of records. */
+    static final class Log {
+        private final Map<ReplicaId, NavigableMap<Long, StoredRecord>> origins = new HashMap<>();
+
+        Log copy() {
+            Log copy = new Log();
+            origins.forEach((origin, records) -> copy.origins.put(origin, new TreeMap<>(records)));
+            return copy;
+        }
+
+        void add(StoredRecord record) {
+            origins.computeIfAbsent(record.origin(), origin -> new TreeMap<>()).put(record.seq(), record);
+        }
+
+        void remove(StoredRecord record) {
+            origins.get(record.origin()).remove(record.seq());
+        }
+
+        /** Erases the front of one origin's log; returns what was there. */
+        List<StoredRecord> trim(ReplicaId origin, long last) {
+            NavigableMap<Long, StoredRecord> records = origins.getOrDefault(origin, new TreeMap<>());
+            NavigableMap<Long, StoredRecord> front = records.headMap(last, true);
+            List<StoredRecord> trimmed = List.copyOf(front.values());
+            front.clear();
+            return trimmed;
+        }
+
+        /** See {@link dev.likewise.replication.store.ShardReader#logExtent}. */
+        LogExtent extent(ReplicaId origin) {
+            NavigableMap<Long, StoredRecord> records = origins.get(origin);
+            return records == null || records.isEmpty()
+                    ? LogExtent.NONE
+                    : new LogExtent(
+                            records.firstKey(),
+                            records.values().stream().mapToLong(RowSizes::of).sum());
+        }
+
+        /** See {@link dev.likewise.replication.store.ShardReader#records}. */
+        List<StoredRecord> read(ReplicaId origin, long afterSeq, int maxBytes) {
+            List<StoredRecord> found = new ArrayList<>();
+            long bytes = 0;
+            for (StoredRecord record : after(origin, afterSeq)) {
+                bytes += record.bytes().length;
+                boolean gap = record.seq() != afterSeq + 1 + found.size();
+                if (gap || (bytes > maxBytes && !found.isEmpty())) {
+                    break;
+                }
+                found.add(record);
+            }
+            return found;
+        }
+
+        private Iterable<StoredRecord> after(ReplicaId origin, long seq) {
+            NavigableMap<Long, StoredRecord> records = origins.get(origin);
+            return records == null ? List.of() : records.tailMap(seq, false).values();
+        }
+    }
+
+    /** The snapshot that one shard has staged. */
+    static final class Stage {
+        /** By snapshot and chunk; a shard has one snapshot at the most. */
+        private final NavigableMap<Long, NavigableMap<Integer, byte[]>> snapshots;
+
+        Stage() {
+            snapshots = new TreeMap<>();
+        }
+
+        private Stage(Stage other) {
+            snapshots = new TreeMap<>();
+            other.snapshots.forEach((id, chunks) -> snapshots.put(id, new TreeMap<>(chunks)));
+        }
+
+        Stage copy() {
+            return new Stage(this);
+        }
+
+        /** Applies a change; returns those that take it back, to be applied in their order. */
+        List<StageWrite> apply(StageWrite write) {
+            if (write instanceof StageWrite.Put put) {
+                byte[] before = chunks(put.id()).put(put.chunk(), put.content());
+                return List.of(
+                        before == null
+                                ? new StageWrite.Erase(put.id(), put.chunk(), put.chunk())
+                                : new StageWrite.Put(put.id(), put.chunk(), before));
+            }
+            StageWrite.Erase erase = (StageWrite.Erase) write;
+            NavigableMap<Integer, byte[]> erased = chunks(erase.id()).subMap(erase.first(), true, erase.last(), true);
+            List<StageWrite> undo = new ArrayList<>();
+            erased.forEach((chunk, content) -> undo.add(new StageWrite.Put(erase.id(), chunk, content)));
+            erased.clear();
+            if (chunks(erase.id()).isEmpty()) {
+                snapshots.remove(erase.id());
+            }
+            return undo;
+        }
+
+        private NavigableMap<Integer, byte[]> chunks(long id) {
+            return snapshots.computeIfAbsent(id, first -> new TreeMap<>());
+        }
+
+        int snapshots() {
+            return snapshots.size();
+        }
+
+        Optional<StagedSnapshot> staged() {
+            return snapshots.entrySet().stream().findFirst().map(found -> {
+                NavigableMap<Integer, byte[]> chunks = found.getValue();
+                NavigableMap<Integer, byte[]> others = chunks.tailMap(0, false);
+                return new StagedSnapshot(
+                        found.getKey(),
+                        chunks.get(0),
+                        others.isEmpty() ? 0 : others.firstKey(),
+                        others.isEmpty() ? 0 : others.lastKey());
+            });
+        }
+
+        byte[] chunk(long id, int chunk) {
+            NavigableMap<Integer, byte[]> chunks = snapshots.get(id);
+            return chunks == null ? null : chunks.get(chunk);
+        }
+    }
+
+    /** About how many bytes a row would take on a disk: ids by their characters, numbers as if they were fixed. */
+    private static final class RowSizes {
+        private static final int NUMBER = 8;
+        private static final int CREDIT = 4;
+
+        private RowSizes() {}
+
+        static long of(RegisterKey key, StoredRegister stored) {
+            if (stored.isNone()) {
+                return 0;
+            }
+            int ids = key.subject().id().length() + key.member().length();
+            return ids + 2L * NUMBER + (long) CREDIT * stored.register().credits().size();
+        }
+
+        static long of(Subject subject, PnVector columns) {
+            long[] size = {0};
+            columns.forEach((replica, column) -> size[0] += subject.id().length() + 3L * NUMBER);
+            return size[0];
+        }
+
+        static long of(StoredRecord record) {
+            return 2L * NUMBER + record.bytes().length;
+        }
     }
 }

@@ -1,41 +1,113 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.Register;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.store.StoredRegister;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * Replaces registers and moves columns, both always together: the one rule of {@code docs/counting.md}. Local taps, remote
- * edges and snapshots all come through {@link #replace}.
+ * Replaces registers and moves columns, always both together: the rule of {@code docs/counting.md}. All writes of registers come
+ * through {@link #replace}: local taps, records, snapshots and repairs.
  *
- * <p>Invariant: the own column's net is the sum of the own credits over the subject's registers (the audit law), and the
- * same holds for the column of each retired replica, once it is derived.
+ * <p>Invariant: the net of the own column is the sum of the own credits over the subject's registers. The same holds for the
+ * column of each retired replica, once it is derived. An audit checks this invariant, and {@link #repair} restores it.
  */
 final class Counting {
+    private static final int REPAIRS_MAX = 10_000;
+
     private final ReplicaId self;
     private final Rules rules;
-    private final Deriving deriving;
+    private final RetiredColumns retired;
+    private final OwnLog log;
 
-    Counting(ReplicaId self, Rules rules, Deriving deriving) {
+    /** For each repaired subject, the number of the own record that holds the repair. */
+    private final Map<Subject, Long> repairs = new HashMap<>();
+
+    /** Repairs up to this own record are forgotten. */
+    private long forgottenUpTo;
+
+    Counting(ReplicaId self, Rules rules, RetiredColumns retired, OwnLog log) {
         this.self = self;
         this.rules = rules;
-        this.deriving = deriving;
+        this.retired = retired;
+        this.log = log;
+        forgottenUpTo = log.end().seq();
     }
 
     /**
      * Replaces the register of a loaded key.
      *
-     * @return by how much the own column moved
+     * @return by how much the own column has moved
      */
-    int replace(Turn turn, EdgeKey key, Register replacement) {
-        Edge old = turn.register(key).edge();
-        turn.setRegister(key, replacement);
-        int own = rules.correction(old, replacement.edge(), self);
+    int replace(StepState step, RegisterKey key, StoredRegister replacement) {
+        Register old = step.register(key).register();
+        step.setRegister(key, replacement);
+        int own = rules.correction(old, replacement.register(), self);
         if (own != 0) {
-            turn.setColumn(key.subject(), self, turn.column(key.subject(), self).plus(own));
+            step.setColumn(key.subject(), self, step.column(key.subject(), self).plus(own));
         }
-        deriving.replaced(turn, key, old, replacement.edge());
+        retired.replaced(step, key, old, replacement.register());
         return own;
+    }
+
+    /**
+     * Merges a register of another replica into the register of a loaded key. If the own column moves, the own log says so.
+     *
+     * @param seq the number of the record that carried it, in the log of its writer
+     * @return whether it has replaced the one held
+     */
+    boolean merge(StepState step, RegisterKey key, Register heard, long seq) {
+        if (!rules.replaces(heard, step.register(key).register())) {
+            return false;
+        }
+        int moved = replace(step, key, StoredRegister.of(heard, seq));
+        if (moved != 0) {
+            step.corrections++;
+            log.correction(step, key, moved);
+        }
+        return true;
+    }
+
+    /**
+     * Merges a register from a peer's snapshot or digest. The record that carried it is unknown, so a tombstone gets the last
+     * record that the peer has applied of the writer's log.
+     *
+     * @param applied the peer's applied vector
+     */
+    boolean merge(StepState step, RegisterKey key, Register heard, VersionVector applied) {
+        long seq = applied.seq(heard.stamp().replica());
+        return merge(step, key, heard, rules.tombstonePosition(seq));
+    }
+
+    /**
+     * Moves the own column by what an audit found missing. There is no event, because the credits have not changed.
+     *
+     * <p>The difference may be old: each step moves column and credits by the same amount, so only a repair changes it. A
+     * difference that was measured before the subject's last repair is ignored, because two audits may find the same one.
+     */
+    void repair(StepState step, Input.Repair repair) {
+        Subject subject = repair.subject();
+        if (repair.measuredAt() < repairs.getOrDefault(subject, forgottenUpTo)) {
+            return;
+        }
+        PnCounter repaired;
+        try {
+            repaired = step.column(subject, self).plus(repair.missing());
+        } catch (ArithmeticException outOfRange) {
+            // No column can hold this difference. The next audit reports it again.
+            return;
+        }
+        step.setColumn(subject, self, repaired);
+        if (repairs.size() >= REPAIRS_MAX) {
+            repairs.clear();
+            forgottenUpTo = log.openSeq();
+        }
+        repairs.put(subject, log.openSeq());
+        log.repaired(subject);
     }
 }

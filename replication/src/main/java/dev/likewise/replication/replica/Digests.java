@@ -1,9 +1,8 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.store.ShardReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,23 +10,20 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Compares this shard with the same one of a peer, now and then: where V is equal the registers have to be, or one of both
- * has lost or changed something on its disk. One comparison at a time; who is asked while it cannot says so, and who hears
- * that asks another soon.
+ * Decides when to compare this shard with a peer's, and with which peer. Where the applied vectors are equal, the registers must
+ * be equal too; else one of the two disks has lost or changed data. There is one {@link Comparison} at a time. A peer that asks
+ * meanwhile gets "not now" and soon asks another one. No tombstone is purged during a comparison: it would look like a missing
+ * register.
  *
- * <p>While a snapshot has left something behind that may be a branch of a log ({@link Forks#leap}), this shard is compared
- * with one member after the other as soon as V is equal, and with the log's origin also what it has counted. If all have the
- * same as is here, it was none; if one has not, the log has forked, for no disk is likely to have lost something just then,
- * and if one has, its replica starts over for nothing.
- *
- * <p>From its begin to its end no tombstone is purged here: what a peer had at that moment must not be taken for something
- * that was missed.
+ * <p>A snapshot may leave registers of a lost log branch behind, see {@link ForkDetector#leap}. Then this shard is compared with
+ * all members, one after the other, as soon as the vectors are equal, and with the log's origin also by its columns. If all are
+ * equal, there was no such branch. If one differs, the log has forked: it is unlikely that a disk lost data at the same time, and
+ * if it did, the origin only starts over for nothing.
  */
 final class Digests {
-    /** In place of a vector: not now. */
     private static final Message NOT_NOW = new Message.Digest(VersionVector.EMPTY, List.of());
 
-    /** Into so many parts a pause is divided, so that the shards of a node come one after the other. */
+    /** The first comparisons of a node's shards are spread over this many parts of the pause. */
     private static final int PARTS = 16;
 
     private static final long NEVER_SET = Long.MIN_VALUE;
@@ -37,23 +33,23 @@ final class Digests {
     private final Rules rules;
     private final ShardReader store;
     private final Peers peers;
-    private final RowRepair repair;
-    private final Forks forks;
+    private final Counting counting;
+    private final ForkDetector forks;
     private final int part;
     private long dueAt = NEVER_SET;
     private long proofDueAt = NEVER_SET;
     private Optional<ReplicaId> lastPartner = Optional.empty();
 
-    /** Whoever asked last while it could not be: is asked next, or two in step with each other would never meet. */
+    /** The peer that was turned away last. It is asked next, so that two busy peers cannot starve each other. */
     private Optional<ReplicaId> refused = Optional.empty();
 
-    /** Members that were found to have the same since a snapshot was merged last. */
+    /** Members with equal registers since the last merged snapshot. */
     private final Set<ReplicaId> same = new HashSet<>();
 
-    /** What is under way; {@code null} if nothing is. */
+    /** The comparison under way, or {@code null}. */
     private Comparison comparison;
 
-    /** Whether it began by asking the peer. */
+    /** Whether this side has asked for the comparison. */
     private boolean asked;
 
     Digests(
@@ -63,61 +59,64 @@ final class Digests {
             Rules rules,
             ShardReader store,
             Peers peers,
-            RowRepair repair,
-            Forks forks) {
+            Counting counting,
+            ForkDetector forks) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
         this.peers = peers;
-        this.repair = repair;
+        this.counting = counting;
         this.forks = forks;
         this.part = 1 + shard % PARTS;
     }
 
-    /** Whether something is being compared. */
+    /** Whether a comparison is under way. */
     boolean isBusy() {
         return comparison != null;
     }
 
-    /** Begins a comparison if it is time to and a peer has what is here, and ends one that gets no answer. */
-    void tick(Turn turn, MemberTable members, boolean pending) {
-        long now = turn.now.ticks();
+    /**
+     * Begins a comparison if it is due and a peer has the same applied vector. Ends one whose peer is silent.
+     *
+     * @param pending whether the shard waits for a snapshot or merges one; its registers are then ahead of its vector
+     */
+    void tick(StepState step, boolean pending) {
+        long now = step.now.ticks();
         if (dueAt == NEVER_SET) {
             dueAt = now + settings.digestMillis() * part / PARTS;
         }
-        if (isBusy() && (comparison.isGivenUp(now) || members.isRetired(comparison.partner))) {
-            end(turn);
+        if (isBusy() && (comparison.isGivenUp(now) || step.members.isRetired(comparison.partner))) {
+            end(step);
         }
-        boolean proves = forks.isUnproven() && !settleIfSame(turn, members) && now >= proofDueAt;
-        if (!isBusy() && (proves || now >= dueAt) && rules.mayCompare(pending)) {
-            VersionVector applied = store.state().applied();
-            partner(members, applied, proves ? same : Set.of()).ifPresent(partner -> {
-                begin(turn, partner, true);
-                turn.sends.add(new Outcome.Send(partner, new Message.Digest(applied, List.of())));
+        boolean proves = forks.isUnproven() && !settleIfSame(step) && now >= proofDueAt;
+        if (!isBusy() && (proves || now >= dueAt) && !pending) {
+            partner(step, proves ? same : Set.of()).ifPresent(partner -> {
+                begin(step, partner, true);
+                step.send(partner, new Message.Digest(step.state.applied(), List.of()));
             });
         }
     }
 
-    private boolean settleIfSame(Turn turn, MemberTable members) {
-        boolean all = members.active().stream().allMatch(member -> member.equals(self) || same.contains(member));
+    private boolean settleIfSame(StepState step) {
+        boolean all = step.members.active().stream().allMatch(member -> member.equals(self) || same.contains(member));
         if (all) {
-            forks.proven(turn);
+            forks.proven(step);
         }
         return all;
     }
 
-    /** A snapshot is merged: whoever was the same need not be any more. */
+    /** A snapshot is merged, so earlier results count no more. */
     void merged() {
         same.clear();
     }
 
-    /** The one to ask of those that last said to have just what is here, without some: in turns, but for who was refused. */
-    private Optional<ReplicaId> partner(MemberTable members, VersionVector applied, Set<ReplicaId> without) {
+    /** The next connected peer whose last report has the same applied vector; peers take turns. */
+    private Optional<ReplicaId> partner(StepState step, Set<ReplicaId> without) {
+        VersionVector applied = step.state.applied();
         List<ReplicaId> fit = peers.connected().stream()
-                .filter(peer -> members.isActive(peer.peer) && !without.contains(peer.peer))
-                .filter(peer -> rules.mayCompare(peer.view().pending()))
-                .filter(peer -> !applied.equals(VersionVector.EMPTY))
+                .filter(peer -> step.members.isActive(peer.peer) && !without.contains(peer.peer))
+                .filter(peer -> !peer.view().pending() && !applied.equals(VersionVector.EMPTY))
                 .filter(peer -> rules.isComparable(applied, peer.view().applied()))
                 .map(peer -> peer.peer)
                 .toList();
@@ -131,10 +130,10 @@ final class Digests {
         return next.or(() -> fit.stream().findFirst());
     }
 
-    private void begin(Turn turn, ReplicaId partner, boolean byAsking) {
-        long now = turn.now.ticks();
+    private void begin(StepState step, ReplicaId partner, boolean byAsking) {
+        long now = step.now.ticks();
         comparison = new Comparison(
-                self, partner, settings.snapshots(), rules, repair, store.moment(), forks.isUnproven(partner), now);
+                self, partner, settings.snapshots(), rules, counting, store.moment(), forks.isUnproven(partner), now);
         asked = byAsking;
         lastPartner = Optional.of(partner);
         refused = refused.filter(peer -> !peer.equals(partner));
@@ -142,40 +141,41 @@ final class Digests {
         proofDueAt = now + settings.snapshots().retryMillis();
     }
 
-    /** A peer says what it has, or asks, or says that it cannot now. */
-    void heard(Turn turn, ReplicaId from, Message.Digest digest, boolean pending) {
+    /** A peer sends its hashes, asks for a comparison, or says "not now". */
+    void heard(StepState step, ReplicaId from, Message.Digest digest, boolean pending) {
         boolean ours = isWith(from);
         if (digest.applied().equals(VersionVector.EMPTY)) {
             if (ours) {
-                end(turn);
-                dueAt = asked ? turn.now.ticks() + settings.digestMillis() / PARTS : dueAt;
+                end(step);
+                dueAt = asked ? step.now.ticks() + settings.digestMillis() / PARTS : dueAt;
             }
             return;
         }
         if (ours && !rules.isComparable(comparison.applied(), digest.applied())) {
-            // It has begun anew.
-            end(turn);
+            // The peer has begun a new comparison.
+            end(step);
         }
-        if (givesWay(from, digest, turn.now.ticks())) {
-            turn.sends.add(new Outcome.Send(comparison.partner, NOT_NOW));
-            end(turn);
+        if (givesWay(from, digest, step.now.ticks())) {
+            step.send(comparison.partner, NOT_NOW);
+            end(step);
         }
-        if (mayBegin(digest, pending)) {
-            begin(turn, from, false);
+        // Only a question begins a comparison. Late hashes would otherwise cause new hashes, without end.
+        boolean asks = digest.buckets().isEmpty();
+        if (!isBusy() && asks && !pending && rules.isComparable(step.state.applied(), digest.applied())) {
+            begin(step, from, false);
         }
         if (isWith(from)) {
-            comparison.heard(turn, digest.buckets());
-            endIfOver(turn);
+            comparison.heard(step, digest.buckets());
+            endIfOver(step);
         } else {
             refused = Optional.of(from);
-            turn.sends.add(new Outcome.Send(from, NOT_NOW));
+            step.send(from, NOT_NOW);
         }
     }
 
     /**
-     * Those that ask each other in a ring, of any length, would refuse each other again and again, so each lets go now and
-     * then of the one that it has asked, by the toss of a coin, as long as it has no answer: by ids, the smallest would
-     * always let go.
+     * Whether to drop an unanswered question for that of another peer. Peers that ask each other in a ring would otherwise refuse
+     * each other for ever. A coin decides, because by order of ids the smallest one would always lose.
      */
     private boolean givesWay(ReplicaId from, Message.Digest digest, long ticks) {
         return isBusy()
@@ -186,77 +186,69 @@ final class Digests {
                 && new SplittableRandom(self.hashCode() + ticks).nextBoolean();
     }
 
-    /** Only asking begins a comparison: hashes that come late would else call forth hashes, without an end. */
-    private boolean mayBegin(Message.Digest digest, boolean pending) {
-        return !isBusy()
-                && digest.buckets().isEmpty()
-                && rules.mayCompare(pending)
-                && rules.isComparable(store.state().applied(), digest.applied());
-    }
-
     private boolean isWith(ReplicaId peer) {
         return isBusy() && comparison.partner.equals(peer);
     }
 
-    /** Registers of a peer in a bucket that differs. */
-    void rows(Turn turn, ReplicaId from, Message.DigestRows rows) {
+    /** Takes registers of a bucket that differs. */
+    void rows(StepState step, ReplicaId from, Message.DigestRows rows) {
         if (!isWith(from)) {
             return;
         }
-        if (comparison.rows(turn, rows)) {
-            endIfOver(turn);
+        if (comparison.rows(step, rows)) {
+            endIfOver(step);
         } else {
-            end(turn);
+            end(step);
         }
     }
 
-    /** Whether it is this shard's turn in what is under way. */
+    /** Whether {@link #work} has something to do. */
     boolean hasWork() {
         return isBusy() && comparison.hasWork();
     }
 
-    /** Does a piece of what is under way. */
-    void work(Turn turn, boolean pending) {
+    /** Does one piece of the comparison. */
+    void work(StepState step, boolean pending) {
         if (!isBusy()) {
             return;
         }
-        if (!rules.mayCompare(pending)) {
-            turn.sends.add(new Outcome.Send(comparison.partner, NOT_NOW));
-            end(turn);
+        if (pending) {
+            step.send(comparison.partner, NOT_NOW);
+            end(step);
             return;
         }
-        comparison.work(turn, settings.snapshots().chunkRows());
-        endIfOver(turn);
+        comparison.work(step, settings.snapshots().chunkRows());
+        endIfOver(step);
     }
 
-    private void endIfOver(Turn turn) {
+    private void endIfOver(StepState step) {
         if (comparison.isOver()) {
-            end(turn);
+            end(step);
         }
     }
 
-    /** The link to a peer is gone, or another stands: what was said on the one before may be lost. */
-    void linkChanged(Turn turn, ReplicaId peer) {
+    /** A link is gone or replaced, so messages may be lost. */
+    void linkChanged(StepState step, ReplicaId peer) {
         if (isWith(peer)) {
-            end(turn);
+            end(step);
         }
     }
 
-    private void end(Turn turn) {
+    private void end(StepState step) {
         Optional<Outcome.Fault> fault = comparison.fault();
-        fault.ifPresent(turn.faults::add);
+        fault.ifPresent(step.faults::add);
         if (fault.isPresent()) {
-            forks.differs(turn, comparison.partner);
+            forks.differs(step, comparison.partner);
         } else if (comparison.isOver() && !comparison.areColumnsRight()) {
-            forks.miscounts(turn, comparison.partner);
+            forks.miscounts(step, comparison.partner);
         } else if (comparison.isOver()) {
             same.add(comparison.partner);
-            proofDueAt = turn.now.ticks();
+            proofDueAt = step.now.ticks();
         }
         close();
     }
 
-    /** Gives back what it holds of the store. */
+    /** Frees the store's moment. */
     void close() {
         if (isBusy()) {
             comparison.close();

@@ -1,12 +1,12 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.MemberRow;
+import dev.likewise.replication.store.MemberRow;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,43 +41,74 @@ public sealed interface Input {
     }
 
     /**
-     * A user likes or unlikes.
-     *
-     * @param key user and post
-     * @param present true for a like
-     * @param session the time of this user's last tap on this key as the client's session knows it, {@link
-     *     HybridTimestamp#ZERO} if it does not; clamped to the clock's limit
-     * @param ageMicros how long ago the finger tapped, 0 for just now; a tap with an age may be superseded
-     * @param waitedMicros how long a tap of just now has waited in this node; another replica's newer tap supersedes it
-     * @param again the stamp that the tap had on a disk that this replica's node had before, if it is taken again; it is
-     *     superseded by whatever is newer than that, and keeps its time where it may. Session and age are not looked at then
-     * @param context handed back with the result, never looked at
+     * A user likes or unlikes. A driver extends this class with what it needs to answer the tap. The replica reads only what
+     * stands here, and hands the same object back in {@link Outcome.Reply}.
      */
-    record Tap(
-            EdgeKey key,
-            boolean present,
-            HybridTimestamp session,
-            long ageMicros,
-            long waitedMicros,
-            Optional<Stamp> again,
-            Object context)
-            implements Input {
-        /** A tap that is taken for the first time. */
-        public Tap(EdgeKey key, boolean present, HybridTimestamp session, long ageMicros, Object context) {
-            this(key, present, session, ageMicros, 0, Optional.empty(), context);
+    non-sealed class Tap implements Input {
+        private final RegisterKey key;
+        private final boolean present;
+        private final HybridTimestamp session;
+        private final long ageMicros;
+        private final Optional<Stamp> again;
+        private long waitedMicros;
+
+        /**
+         * A tap that no replica has taken before.
+         *
+         * @param key user and post
+         * @param present true for a like
+         * @param session time of this user's last tap on this key, as the client's session knows it; {@link
+         *     HybridTimestamp#ZERO} without one. The replica clamps it to the clock's limit
+         * @param ageMicros age of the tap when the driver read it, 0 for just now; a tap with an age may be superseded
+         */
+        public Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros) {
+            this(key, present, session, ageMicros, Optional.empty());
         }
 
-        /** A tap that is taken again. */
-        public static Tap again(Unsent.Tap unsent, Object context) {
-            return new Tap(
-                    unsent.key(), unsent.present(), HybridTimestamp.ZERO, 0, 0, Optional.of(unsent.stamp()), context);
+        /** A tap that an earlier replica of this node took and then lost. */
+        public Tap(LostTaps.Tap lost) {
+            this(lost.key(), lost.present(), HybridTimestamp.ZERO, 0, Optional.of(lost.stamp()));
         }
 
-        /** This tap after it has waited in the node before a step could take it. */
-        public Tap afterWaiting(long micros) {
-            return ageMicros > 0
-                    ? new Tap(key, present, session, ageMicros + micros, 0, again, context)
-                    : new Tap(key, present, session, 0, micros, again, context);
+        private Tap(
+                RegisterKey key, boolean present, HybridTimestamp session, long ageMicros, Optional<Stamp> again) {
+            this.key = key;
+            this.present = present;
+            this.session = session;
+            this.ageMicros = ageMicros;
+            this.again = again;
+        }
+
+        public final RegisterKey key() {
+            return key;
+        }
+
+        public final boolean present() {
+            return present;
+        }
+
+        public final HybridTimestamp session() {
+            return session;
+        }
+
+        /** Age in the moment of the step; 0 for a tap that had none when it was read. */
+        public final long ageMicros() {
+            return ageMicros > 0 ? ageMicros + waitedMicros : 0;
+        }
+
+        /** How long a tap without an age has waited for the step. Another replica's newer tap supersedes it then. */
+        public final long waitedMicros() {
+            return ageMicros > 0 ? 0 : waitedMicros;
+        }
+
+        /** Original stamp of a recovered tap. Session, age and wait do not count then. */
+        public final Optional<Stamp> again() {
+            return again;
+        }
+
+        /** Notes how long the tap has waited in the driver. The driver calls this before the step, on the same thread. */
+        public final void setWaited(long micros) {
+            waitedMicros = micros;
         }
 
         @Override

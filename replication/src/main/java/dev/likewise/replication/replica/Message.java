@@ -6,7 +6,7 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
@@ -34,7 +34,7 @@ public sealed interface Message {
 
         R snapshotGone(SnapshotGone gone);
 
-        R lane(Lane lane);
+        R lane(CountLane lane);
 
         R digest(Digest digest);
 
@@ -120,7 +120,7 @@ public sealed interface Message {
     }
 
     /** The newest own columns of some subjects, which the records up to {@code end} lead to. */
-    record Lane(LogPosition end, NavigableMap<Subject, PnCounter> columns) implements Message {
+    record CountLane(LogPosition end, NavigableMap<Subject, PnCounter> columns) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.lane(this);

@@ -1,16 +1,17 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Commit;
+import dev.likewise.replication.store.Commit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * What came of a step: one commit, and the effects that may happen only after it is durable, see {@link
- * dev.likewise.replication.port}.
+ * dev.likewise.replication.store}.
  *
  * @param commit what to write; empty if nothing changed
  * @param replies answers to taps, in the order of the taps
@@ -39,7 +40,7 @@ public record Outcome(
     /**
      * How often in one step something happened that is only counted.
      *
-     * @param corrections how often the own column was moved without a tap, as another's edge replaced one that it had counted
+     * @param corrections how often the own column was moved without a tap, as another's register replaced one that it had counted
      * @param served how many snapshots were given to peers up to their last chunk; one whose end was lost and asked for again
      *     counts again
      * @param leftServing how many a peer stopped asking for
@@ -88,6 +89,37 @@ public record Outcome(
             public boolean isDoubt() {
                 return this == LOG_LOST || this == PURGED_BEYOND;
             }
+        }
+    }
+
+    /**
+     * What became of a tap.
+     *
+     * @param kind see {@link Kind}
+     * @param register the register after it
+     * @param before the register before it
+     * @param columns the subject's columns in this shard right after it, as they are shown: with what the count lane has
+     *     brought ahead
+     */
+    public record TapResult(Kind kind, Register register, Register before, PnVector columns) {
+        /** This result with other columns. */
+        TapResult withColumns(PnVector others) {
+            return new TapResult(kind, register, before, others);
+        }
+
+        /** What a tap can come to. */
+        public enum Kind {
+            /** It changed presence, as this register knew it. */
+            CHANGED,
+            /** Presence was so already; the stamp is newer. */
+            UNCHANGED,
+            /** It came late and something newer stands, here or as the session knows; nothing was written. */
+            SUPERSEDED,
+            /**
+             * This node's clock cannot stamp it: outside 2020 to 2100, or at its end; nothing was written. Also where the
+             * register's credits are as many or as large as can be, which no honest use comes to.
+             */
+            CLOCK_REFUSED
         }
     }
 }

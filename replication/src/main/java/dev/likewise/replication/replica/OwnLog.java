@@ -1,13 +1,13 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The end of this replica's own log: collects what a step does into records, numbered without gaps, each chained to the
- * one before. A step makes one record, or several if one would be too large.
+ * The end of this replica's own log. It collects the changes of a step into a record, and begins another one when that is full.
+ * Records have consecutive numbers, and each continues the chain of the one before.
  */
 final class OwnLog {
     private final ReplicaId self;
@@ -41,46 +41,47 @@ final class OwnLog {
         return end;
     }
 
-    /** The number of the record that is being collected. */
+    /** The number that the open record gets. */
     long openSeq() {
         return end.seq() + 1;
     }
 
-    void tap(Turn turn, EdgeKey key, Edge edge, int moved) {
-        open.tap(key, edge, rules.isEvent(moved));
-        moved(turn, key, moved);
+    void tap(StepState step, RegisterKey key, Register register, int by) {
+        open.tap(key, register, rules.isEvent(by));
+        moved(step, key, by);
     }
 
-    void correction(Turn turn, EdgeKey key, int moved) {
-        if (rules.isToldAsCorrection(moved)) {
-            open.correction(key, moved);
+    /** The own column has moved without a tap, because another replica's register has won. */
+    void correction(StepState step, RegisterKey key, int by) {
+        if (rules.isToldAsCorrection(by)) {
+            open.correction(key, by);
         }
-        moved(turn, key, moved);
+        moved(step, key, by);
     }
 
-    /** The own column of a subject was put right; no tap and no register stands behind it, so there is no event. */
+    /** The own column of a subject was repaired. The record carries the column, but no event. */
     void repaired(Subject subject) {
         moved.add(subject);
     }
 
-    private void moved(Turn turn, EdgeKey key, int by) {
+    private void moved(StepState step, RegisterKey key, int by) {
         if (by != 0) {
             moved.add(key.subject());
         }
         if (open.bytes() >= recordBytes) {
-            seal(turn);
+            seal(step);
         }
     }
 
-    /** Ends the open record, if it says anything, and adds it to the step's commit. */
-    void seal(Turn turn) {
+    /** Ends the open record, unless it is empty, and adds it to the step's commit. */
+    void seal(StepState step) {
         if (open.isEmpty() && moved.isEmpty()) {
             return;
         }
         Map<Subject, PnCounter> columns = new TreeMap<>();
-        moved.forEach(subject -> columns.put(subject, turn.column(subject, self)));
+        moved.forEach(subject -> columns.put(subject, step.column(subject, self)));
         StoredRecord sealed = open.seal(openSeq(), end.chain(), clock.highWater(), columns);
-        turn.add(sealed);
+        step.add(sealed);
         end = sealed.position();
         open = new RecordBuilder(self);
         moved.clear();

@@ -3,7 +3,7 @@ package dev.likewise.replication.replica;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ForkTips;
+import dev.likewise.replication.store.ForkTips;
 import java.util.Set;
 
 /**

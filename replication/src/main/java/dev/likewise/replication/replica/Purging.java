@@ -1,16 +1,17 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.Tombstone;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.Tombstone;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -18,79 +19,113 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Forgets tombstones that nobody needs any more, by the four conditions of {@code docs/replication.md}: without credits,
- * behind the {@link Stability#cut}, older than any late tap, and nothing pending in the shard.
+ * Purges tombstones. All four conditions of {@code docs/replication.md} must hold: the tombstone has no credits, all members
+ * have its record, it is older than any late tap, and the shard waits for nothing.
  *
- * <p>A sweep goes through the purge queue, origin by origin, some rows a tick, so that it never holds up a step. The queue of an
- * origin is in the order of time, but for late taps: so it looks at the oldest tombstones only, and where the first one has to
- * wait the others behind it are counted and their registers are not read.
+ * <p>A sweep goes through the purge queue, origin by origin and some rows a tick, so that it never delays a step for long. The
+ * queue of an origin is in the order of time, except for late taps. So a sweep reads registers only up to the first tombstone
+ * that must wait, and only counts those behind it.
+ *
+ * <p>Source of the cut: Wuu and Bernstein, "Efficient solutions to the replicated log and dictionary problems", PODC 1984.
  */
 final class Purging {
     private static final int READ_AT_ONCE = 32;
 
+    private final ReplicaId self;
     private final PurgeSettings settings;
     private final Rules rules;
     private final ShardReader store;
-    private final Stability stability;
-    private final Applied applied;
-    private final Deque<ReplicaId> origins = new ArrayDeque<>();
-    /** Up to which record others' credits hang on all tombstones that are left: those stay until their key is tapped again. */
-    private final Map<ReplicaId, Long> settled = new HashMap<>();
+    private final Peers peers;
 
+    /** The origins that this sweep has not finished. */
+    private final Deque<ReplicaId> origins = new ArrayDeque<>();
+
+    /** For each origin, a record up to which all tombstones have credits. They stay until their key gets another tap. */
+    private final Map<ReplicaId, Long> credited = new HashMap<>();
+
+    /** The last row of the queue that was looked at. */
     private Optional<Tombstone> at = Optional.empty();
-    /** What comes behind {@link #at} has to wait. */
+
+    /** Whether all tombstones behind {@link #at} must wait. */
     private boolean waiting;
-    /** Something before {@link #at} may go later. */
+
+    /** Whether a tombstone before {@link #at} can be purged later. */
     private boolean skipped;
 
     private TombstoneGauges gauges = TombstoneGauges.NONE;
     private long dueAt;
-    private long live;
-    private long credited;
+    private long liveCount;
+    private long creditedCount;
 
-    Purging(PurgeSettings settings, Rules rules, ShardReader store, Stability stability, Applied applied) {
+    Purging(ReplicaId self, PurgeSettings settings, Rules rules, ShardReader store, Peers peers) {
+        this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
-        this.stability = stability;
-        this.applied = applied;
+        this.peers = peers;
     }
 
     TombstoneGauges gauges() {
         return gauges;
     }
 
-    /**
-     * Goes on with the sweep.
-     *
-     * @param state the shard's, as it is durable
-     */
-    void tick(Turn turn, MemberTable members, ShardState state) {
-        Optional<Stability.Cut> cut = stability.cut(members, rules, state.forks());
+    /** Goes on with the sweep, or begins one when it is due. */
+    void tick(StepState step) {
+        Optional<List<VersionVector>> cut = cut(step);
         if (cut.isEmpty()) {
             return;
         }
         if (origins.isEmpty()) {
-            if (turn.now.ticks() < dueAt) {
+            if (step.now.ticks() < dueAt) {
                 return;
             }
-            origins.addAll(applied.vector().asMap().keySet());
+            origins.addAll(step.applied.asMap().keySet());
         }
-        sweep(turn, cut.get(), state.clock());
+        sweep(step, cut.get());
         if (origins.isEmpty()) {
-            dueAt = turn.now.ticks() + settings.everyMillis();
-            gauges = new TombstoneGauges(live, credited, gauges.purged());
-            live = 0;
-            credited = 0;
+            dueAt = step.now.ticks() + settings.everyMillis();
+            gauges = new TombstoneGauges(liveCount, creditedCount, gauges.purged());
+            liveCount = 0;
+            creditedCount = 0;
         }
     }
 
-    private void sweep(Turn turn, Stability.Cut cut, HybridTimestamp clock) {
+    /**
+     * A consistent cut through all logs: the applied vectors of all active members, by their reports. It exists only if no tap
+     * on an older state can be in flight. Therefore each member must have reported, and its report must hold nothing that is new
+     * here. The member must also know all retired replicas, have the same tips of forked logs, and have met all its peers: else
+     * it may be the only one that knows of another member.
+     */
+    private Optional<List<VersionVector>> cut(StepState step) {
+        List<VersionVector> reports = new ArrayList<>();
+        reports.add(step.applied);
+        for (ReplicaId member : step.members.active()) {
+            Optional<PeerView> view = peers.reported(member);
+            if (member.equals(self) || (view.isEmpty() && !rules.needsReport())) {
+                continue;
+            }
+            if (view.isEmpty()) {
+                return Optional.empty();
+            }
+            boolean newsHere = !step.applied.covers(view.get().applied());
+            boolean knowsRetired = view.get().retired().containsAll(step.members.retired());
+            if (!rules.isSettled(newsHere, knowsRetired)
+                    || !rules.knowsAll(view.get().allMet())
+                    || !view.get().forks().equals(step.state.forks())) {
+                return Optional.empty();
+            }
+            reports.add(view.get().applied());
+        }
+        return Optional.of(reports);
+    }
+
+    private void sweep(StepState step, List<VersionVector> cut) {
         int rows = settings.rows();
         while (rows > 0 && !origins.isEmpty()) {
             ReplicaId origin = origins.peekFirst();
-            List<Tombstone> found = store.tombstones(origin, at, applied.seq(origin), rows);
-            look(turn, origin, found, cut, clock);
+            long cutSeq = cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
+            List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
+            look(step, origin, found, cutSeq);
             if (found.size() < rows) {
                 origins.removeFirst();
                 at = Optional.empty();
@@ -103,53 +138,52 @@ final class Purging {
         }
     }
 
-    private void look(Turn turn, ReplicaId origin, List<Tombstone> found, Stability.Cut cut, HybridTimestamp clock) {
-        long known = settled.getOrDefault(origin, 0L);
+    private void look(StepState step, ReplicaId origin, List<Tombstone> found, long cutSeq) {
+        long known = credited.getOrDefault(origin, 0L);
         int next = 0;
         while (next < found.size() && found.get(next).seq() <= known) {
             next++;
         }
-        credited += next;
+        creditedCount += next;
         while (next < found.size() && !waiting) {
             List<Tombstone> few = found.subList(next, Math.min(found.size(), next + READ_AT_ONCE));
-            turn.load(few.stream().map(Tombstone::key).toList());
+            step.load(few.stream().map(Tombstone::key).toList());
             for (Tombstone row : few) {
                 if (!waiting) {
-                    look(turn, origin, row, cut, clock);
+                    look(step, origin, row, cutSeq);
                     next++;
                 }
             }
         }
-        live += found.size() - next;
+        liveCount += found.size() - next;
     }
 
-    private void look(Turn turn, ReplicaId origin, Tombstone row, Stability.Cut cut, HybridTimestamp clock) {
+    private void look(StepState step, ReplicaId origin, Tombstone row, long cutSeq) {
         if (!skipped) {
-            // Of this very record there may be more.
-            settled.put(origin, row.seq() - 1);
+            // The same record may hold more tombstones.
+            credited.put(origin, row.seq() - 1);
         }
-        Register register = turn.register(row.key());
-        Edge edge = register.edge();
-        boolean stands =
-                register.tombstoneSeq() == row.seq() && edge.stamp().replica().equals(origin);
-        if (!stands) {
-            // Replaced in this very step; the row goes with it.
+        StoredRegister stored = step.register(row.key());
+        Register register = stored.register();
+        if (stored.tombstoneSeq() != row.seq() || !register.stamp().replica().equals(origin)) {
+            // This step has replaced the tombstone, and its commit erases the row.
             return;
         }
-        boolean stable = rules.isStable(row.seq(), cut.seq(origin));
-        if (!rules.isForgettable(edge)) {
-            credited++;
-        } else if (stable && rules.isPastLateTaps(edge, clock, settings)) {
-            turn.purge(
-                    row.key(),
+        HybridTimestamp clock = step.state.clock();
+        boolean stable = rules.isStable(row.seq(), cutSeq);
+        if (!rules.isForgettable(register)) {
+            creditedCount++;
+        } else if (stable && rules.isPastLateTaps(register, clock, settings)) {
+            step.setRegister(row.key(), StoredRegister.NONE);
+            step.markPurged(
                     VersionVector.EMPTY.with(origin, new LogPosition(row.seq(), 0)),
-                    edge.stamp().time());
+                    register.stamp().time());
             gauges = new TombstoneGauges(gauges.live(), gauges.credited(), gauges.purged() + 1);
         } else {
-            live++;
+            liveCount++;
             skipped = true;
-            // One that a clock far ahead has stamped says nothing of those behind it.
-            waiting = !stable || edge.stamp().time().compareTo(clock) <= 0;
+            // A stamp from a clock that is far ahead says nothing about the tombstones behind it.
+            waiting = !stable || register.stamp().time().compareTo(clock) <= 0;
         }
     }
 }

@@ -1,17 +1,19 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.HybridClock;
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.replica.StepState.ColumnCache;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,58 +24,56 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One shard on one node: takes inputs in batches and routes them to the classes that know what to do.
+ * One shard on one node. It takes inputs in batches and routes each to the class that handles it.
  *
- * <p>Not safe for threads. It reads the store during a step and never writes; the driver's side of the contract stands in
- * {@link dev.likewise.replication.port}. See {@code docs/replication.md} for the protocol and {@code docs/counting.md} for
- * why the counts are exact.
+ * <p>Not thread-safe. It reads the store during a step and never writes. {@link dev.likewise.replication.store} holds the
+ * driver's part of the contract, {@code docs/replication.md} the protocol, {@code docs/counting.md} why counts are exact.
  */
 public final class Replica implements Stepper {
-    // How old the durable clock may get while nothing happens; each write of it is a sync.
+    // How old the durable clock may get while nothing else is written. Each write costs a sync.
     private static final long CLOCK_AGE_MAX_MICROS = 1_000_000;
 
     private final ReplicaId self;
     private final int shard;
     private final ShardReader store;
     private final Rules rules;
+    private final boolean founding;
+    private final long foundingGraceMillis;
+    private final int pieceRows;
+
     private final ColumnCache columns = new ColumnCache();
     private final HybridClock clock;
-    private final Applied applied;
     private final OwnLog log;
-    private final OwnEvidence evidence;
-    private final Forks forks;
+    private final RollbackDetector rollbacks;
+    private final ForkDetector forks;
+    private final RetiredColumns retired;
+    private final Counting counting;
     private final LocalTaps taps;
     private final RemoteRecords records;
     private final Peers peers;
-    private final LaneValues ahead;
+    private final CountLaneValues lane;
     private final Trimming trimming;
     private final Purging purging;
-    private final Repairing repairing;
-    private final Deriving deriving;
     private final SnapshotSource source;
     private final SnapshotSink sink;
     private final Digests digests;
-    private final int pieceRows;
-    private final boolean founding;
-    private final long foundingGraceMillis;
+
     private ShardState state;
     private MemberTable members;
     private boolean allMet;
 
-    /** Has no data and waits for its first snapshot. */
+    /** Whether the shard has no data and waits for its first snapshot. */
     private boolean newcomer;
 
-    /** Since when a founder has met only peers that have nothing either; empty if that is not so. */
+    /** Since when a founder knows only members without data, in ticks. */
     private OptionalLong emptySince = OptionalLong.empty();
 
     /**
-     * A replica as its store has it.
+     * Makes the replica from its store.
      *
-     * @param settings limits
-     * @param self this replica; the store is its own
-     * @param shard the shard's number
-     * @param members all replicas this node has heard of
-     * @param store read from within {@link #step} only
+     * @param self this replica, the owner of the store
+     * @param members all replicas that this node has heard of
+     * @param store read during {@link #step} only
      * @param beginning what it means if the shard has no data
      */
     public Replica(
@@ -100,72 +100,63 @@ public final class Replica implements Stepper {
         this.store = store;
         this.rules = rules;
         state = store.state();
-        clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
-        applied = new Applied(state.applied());
-        log = new OwnLog(
-                self, settings.recordBytes(), rules, clock, state.applied().of(self));
-        evidence = new OwnEvidence(self, rules, store, log.end());
-        evidence.members(members);
-        forks = new Forks(self, rules, store, applied, state);
-        deriving = new Deriving(self, rules, store, state.derived());
-        deriving.members(members);
-        Counting counting = new Counting(self, rules, deriving);
-        taps = new LocalTaps(self, clock, rules, counting, log);
-        RemoteEdges edges = new RemoteEdges(rules, counting, log);
-        records = new RemoteRecords(self, clock, rules, edges, applied, forks);
-        peers = new Peers(self, settings, store, applied);
-        ahead = new LaneValues(settings.lane(), rules);
-        Stability stability = new Stability(self, peers, applied);
-        pieceRows = settings.snapshots().chunkRows();
-        trimming = new Trimming(self, settings.retention(), rules, store, stability, applied, evidence);
-        purging = new Purging(settings.purge(), rules, store, stability, applied);
-        repairing = new Repairing(self, log, rules);
-        source = new SnapshotSource(settings.snapshots(), rules, store);
-        sink = new SnapshotSink(self, settings.snapshots(), clock, rules, edges, applied, forks, store);
-        RowRepair repair = new RowRepair(rules, edges);
-        digests = new Digests(self, shard, settings, rules, store, peers, repair, forks);
         newcomer = beginning != Beginning.SETTLED && state.applied().equals(VersionVector.EMPTY);
         founding = beginning == Beginning.FOUNDING;
         foundingGraceMillis = settings.relayGraceMillis();
+        pieceRows = settings.snapshots().chunkRows();
+        clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
+        log = new OwnLog(self, settings.recordBytes(), rules, clock, state.applied().of(self));
+        rollbacks = new RollbackDetector(self, rules, store, log.end());
+        rollbacks.members(members);
+        forks = new ForkDetector(self, rules, store, state);
+        retired = new RetiredColumns(self, rules, store, state.derived());
+        retired.members(members);
+        counting = new Counting(self, rules, retired, log);
+        taps = new LocalTaps(self, clock, rules, counting, log);
+        records = new RemoteRecords(self, clock, rules, counting, forks);
+        peers = new Peers(self, settings, store);
+        lane = new CountLaneValues(settings.lane(), rules);
+        trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
+        purging = new Purging(self, settings.purge(), rules, store, peers);
+        source = new SnapshotSource(settings.snapshots(), store);
+        sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
+        digests = new Digests(self, shard, settings, rules, store, peers, counting, forks);
     }
 
     /**
-     * What may be known of the shard once the last step is durable; before the first one, what was in the store when the
-     * replica was made.
+     * What others may know of the shard once the last step is durable; before the first step, what the store had.
      *
-     * <p>It is complete up to the clock that was written, and not up to the one that runs: a replica that is made again
-     * starts at the former, and with a wall clock that was set back its next taps come right behind it.
+     * <p>It is complete up to the clock that was written, not up to the running clock. A replica that is made again starts at the
+     * written clock, and with a wall clock that was set back its next taps come right behind that.
      */
     @Override
     public ShardView view() {
-        long unsent = Math.max(0, log.end().seq() - peers.farthestAckedSeq());
+        // Ends of others' logs that are not applied here. If one of these logs loses its end, this shard is a witness.
+        VersionVector heard =
+                VersionVector.merge(lane.beyond(state.applied()), sink.beyond(state.applied(), members));
         return new ShardView(
                 shard,
-                applied.vector(),
+                state.applied(),
                 state.purged(),
                 state.horizon(),
                 state.clock(),
                 peers.heardUntil(),
-                unsent,
+                Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
                 purging.gauges(),
-                heard(),
+                heard,
                 state.forks());
     }
 
-    /** Ends of others' logs that were heard of and are not applied: should one be lost, this is who has noticed. */
-    private VersionVector heard() {
-        return VersionVector.merge(ahead.beyond(applied), sink.beyond(members));
-    }
-
+    /** Whether the shard waits for a snapshot or merges one. */
     private boolean isPending() {
         return newcomer || sink.isPending();
     }
 
-    /** Gives back what it holds of the store. It must not be used any more. */
+    /** Frees what it holds of the store. The replica must not be used afterwards. */
     @Override
     public void close() {
-        deriving.close();
+        retired.close();
         source.closeAll();
         digests.close();
     }
@@ -175,93 +166,100 @@ public final class Replica implements Stepper {
      *
      * @param now the time of all of them
      * @param inputs what happened; may be empty
-     * @return what to write, and what may happen once that is durable
-     * @throws dev.likewise.replication.port.StoreException if the store cannot be read; the replica must be thrown away
+     * @return what to write, and the effects that may happen once that is durable
+     * @throws dev.likewise.replication.store.StoreException if the store cannot be read; the replica must be thrown away
      */
     @Override
     public Outcome step(Now now, List<Input> inputs) {
-        Turn turn = new Turn(now, store, columns);
-        deriving.begin();
-        turn.load(inputs.stream()
+        StepState step = new StepState(now, state, members, store, columns);
+        retired.begin();
+        step.load(inputs.stream()
                 .filter(Input.Tap.class::isInstance)
                 .map(input -> ((Input.Tap) input).key())
                 .toList());
-        Router router = new Router(turn);
+        Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
-        afterwards(turn);
-        log.seal(turn);
-        applied.advance(self, log.end());
-        List<StoredRecord> own = turn.records().stream().filter(this::isOwn).toList();
-        own.forEach(record -> evidence.sealed(record.position()));
-        peers.flush(turn, own, log.end());
-        if (!sink.isMerging()) {
-            // Else what was ahead would go before the columns that have reached it are published.
-            ahead.settle(turn, applied);
+        if (step.ticked) {
+            tick(step);
         }
-        Optional<Commit> commit = commit(turn);
+        if (step.proceeds) {
+            proceed(step);
+        }
+        step.unfinished |= retired.hasWork() || source.hasWork() || sink.hasWork(step) || digests.hasWork();
+        log.seal(step);
+        step.advance(self, log.end());
+        List<StoredRecord> own = step.records().stream()
+                .filter(sealed -> sealed.origin().equals(self))
+                .toList();
+        own.forEach(sealed -> rollbacks.sealed(sealed.position()));
+        peers.flush(step, own, log.end());
+        if (!sink.isMerging()) {
+            // During a merge the columns are not published, so what is ahead of them must stay.
+            lane.settle(step);
+        }
+        Optional<Commit> commit = commit(step);
         return new Outcome(
                 commit,
-                turn.replies,
-                turn.sends,
-                counts(turn),
-                turn.recount,
-                turn.ahead,
+                step.replies,
+                step.sends,
+                counts(step),
+                step.recount,
+                step.ahead,
                 view(),
-                turn.faults,
-                turn.tally(),
-                turn.unfinished);
+                step.faults,
+                step.tally(),
+                step.unfinished);
     }
 
-    /**
-     * While a snapshot is merged, only the counts that a tap of this node has moved are published: its user must see it at
-     * once. All others follow when the merge is at its end, see {@link Outcome#recount}.
-     */
-    private Map<Subject, PnVector> counts(Turn turn) {
-        Map<Subject, PnVector> counts = turn.counts();
-        if (sink.isMerging()) {
-            Set<Subject> tapped = turn.replies.stream()
-                    .map(reply -> reply.tap().key().subject())
-                    .collect(Collectors.toSet());
-            counts.keySet().retainAll(tapped);
+    /** Does what is due as time passes. */
+    private void tick(StepState step) {
+        forks.tick(step);
+        trimming.tick(step);
+        if (rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allMet)) {
+            purging.tick(step);
         }
-        return counts;
+        source.tick(step);
+        sink.tick(step);
+        askIfNewcomer(step);
+        digests.tick(step, isPending());
     }
 
-    /** What is due as time passes, and a piece of what takes long. */
-    private void afterwards(Turn turn) {
-        if (turn.ticked) {
-            forks.tick(turn, members);
-            trimming.tick(turn, members);
-            if (rules.mayPurge(isPending() || digests.isBusy() || deriving.isPending(), allMet)) {
-                purging.tick(turn, members, state);
-            }
-            source.tick(turn);
-            sink.tick(turn, members);
-            askIfNewcomer(turn);
-            digests.tick(turn, members, isPending());
-        }
-        if (turn.proceeds) {
-            deriving.work(turn, pieceRows);
-            source.serve(turn, members);
-            sink.merge(turn, members).ifPresent(head -> merged(turn, head));
-            digests.work(turn, isPending());
-        }
-        turn.unfinished |= deriving.hasWork() || source.hasWork() || sink.hasWork(members) || digests.hasWork();
+    /** Does one piece of each long work. */
+    private void proceed(StepState step) {
+        retired.work(step, pieceRows);
+        source.serve(step);
+        sink.merge(step).ifPresent(head -> merged(step, head));
+        digests.work(step, isPending());
     }
 
-    private void askIfNewcomer(Turn turn) {
+    private void merged(StepState step, SnapshotHeads.Head head) {
+        if (newcomer) {
+            // Without the limit on drift: no stamp may be below what the sponsor has seen.
+            clock.startAt(head.clock());
+            newcomer = false;
+        } else if (LocalTaps.isPlausible(step.now.wallMicros())) {
+            clock.observe(head.clock(), step.now.wallMicros());
+        }
+        step.recount = true;
+        forks.merged(step, head);
+        digests.merged();
+        peers.jumped(step, head.applied());
+    }
+
+    /** Asks a peer for the first snapshot, or begins without one if all members are empty. */
+    private void askIfNewcomer(StepState step) {
         if (newcomer && !sink.isPending()) {
             peers.connected().stream()
                     .filter(peer -> !peer.view().pending() && members.isActive(peer.peer))
                     .findFirst()
                     .ifPresentOrElse(
-                            sponsor -> sink.ask(turn, sponsor.peer), () -> newcomer = !founding || !mayFound(turn.now));
+                            sponsor -> sink.ask(step, sponsor.peer), () -> newcomer = !founding || !mayFound(step.now));
         }
     }
 
     /**
-     * Whether there is nothing to fetch: all members that this node has heard of have said that they are as empty. Peers
-     * that were not met yet may know better, so it gives them a moment if it has met one, and waits for ever if it has not.
+     * Whether there is no data to fetch: all known members have reported that they are empty too. Members that this node has not
+     * met yet may have data. So it waits a moment for them, and for ever while it has met no peer.
      */
     private boolean mayFound(Now now) {
         boolean othersAreEmpty = members.active().stream()
@@ -278,86 +276,77 @@ public final class Replica implements Stepper {
         return allMet || now.ticks() - emptySince.getAsLong() >= foundingGraceMillis;
     }
 
-    private void merged(Turn turn, SnapshotHeads.Head head) {
-        if (newcomer) {
-            // Whatever the bound says: it must not stamp below what its sponsor has seen.
-            clock.startAt(head.clock());
-            newcomer = false;
-        } else if (LocalTaps.isPlausible(turn.now.wallMicros())) {
-            clock.observe(head.clock(), turn.now.wallMicros());
-        }
-        turn.recount = true;
-        forks.merged(turn, head);
-        digests.merged();
-        peers.jumped(head.applied());
-    }
-
-    private boolean isOwn(StoredRecord logRecord) {
-        return logRecord.origin().equals(self);
-    }
-
-    private Optional<Commit> commit(Turn turn) {
-        boolean clockOnly = turn.isEmpty();
-        if (clockOnly && !(turn.ticked && isClockOld(turn.now.wallMicros()))) {
+    private Optional<Commit> commit(StepState step) {
+        long wallMicros = step.now.wallMicros();
+        if (step.isEmpty() && !(step.ticked && isClockOld(wallMicros))) {
             return Optional.empty();
         }
-        state = state.with(applied.vector(), time(turn.now.wallMicros()))
-                .withPurged(turn.purged(), turn.horizon())
-                .withDerived(turn.derived)
-                .withShared(evidence.shared())
+        // With an implausible wall clock no tap is taken, and the clock stands still.
+        boolean moves = LocalTaps.isPlausible(wallMicros) && clock.highWater().packed() < Long.MAX_VALUE;
+        state = step.nextState(moves ? clock.now(wallMicros) : clock.highWater())
+                .withShared(rollbacks.shared())
                 .withForks(forks.tips(), forks.unproven());
         return Optional.of(new Commit(
                 shard,
-                turn.edgeWrites(),
-                turn.columnWrites(),
-                turn.records(),
-                turn.trims,
-                turn.stage,
-                turn.memberRowWrites(),
+                step.registerWrites(),
+                step.columnWrites(),
+                step.records(),
+                step.trims,
+                step.stage,
+                step.memberRowWrites(),
                 state));
     }
 
-    /** While nothing else is written, the clock is, so that others learn that they are up to date. */
+    /** The clock is written also while nothing else is, so that peers learn that they are up to date. */
     private boolean isClockOld(long wallMicros) {
         return LocalTaps.isPlausible(wallMicros) && wallMicros - state.clock().micros() >= CLOCK_AGE_MAX_MICROS;
     }
 
-    /** All taps from now on get larger stamps than this; with a wall clock that no tap is taken by, it stands still. */
-    private HybridTimestamp time(long wallMicros) {
-        boolean moves = LocalTaps.isPlausible(wallMicros) && clock.highWater().packed() < Long.MAX_VALUE;
-        return moves ? clock.now(wallMicros) : clock.highWater();
+    /**
+     * The counts to publish. While a snapshot is merged these are only the counts of posts that were tapped here, because the
+     * user must see the own tap at once. All others follow when the merge ends, see {@link Outcome#recount}.
+     */
+    private Map<Subject, PnVector> counts(StepState step) {
+        Map<Subject, PnVector> counts = step.counts();
+        if (sink.isMerging()) {
+            Set<Subject> tapped = step.replies.stream()
+                    .map(reply -> reply.tap().key().subject())
+                    .collect(Collectors.toSet());
+            counts.keySet().retainAll(tapped);
+        }
+        return counts;
     }
 
     private boolean takesFrom(ReplicaId peer) {
         return rules.takesFrom(members.isRetired(peer));
     }
 
-    /** Sends each input to the part that knows it. */
+    /** Gives each input to the class that handles it. */
     private final class Router implements Input.Visitor {
-        private final Turn turn;
+        private final StepState step;
 
-        private Router(Turn turn) {
-            this.turn = turn;
+        private Router(StepState step) {
+            this.step = step;
         }
 
         @Override
         public void tap(Input.Tap tap) {
-            TapResult result = taps.take(turn, tap, state.horizon());
-            PnVector shown = ahead.over(tap.key().subject(), result.columns());
-            turn.replies.add(new Outcome.Reply(tap, result.withColumns(shown)));
+            TapResult result = taps.take(step, tap);
+            PnVector shown = lane.over(tap.key().subject(), result.columns());
+            step.replies.add(new Outcome.Reply(tap, result.withColumns(shown)));
         }
 
         @Override
         public void received(Input.Received received) {
-            received.message().accept(new FromPeer(turn, received.from()));
+            received.message().accept(new FromPeer(step, received.from()));
         }
 
         @Override
         public void report(Input.Report report) {
             if (takesFrom(report.from())) {
                 judge(report.from(), report.view());
-                ahead.confirm(turn, report.from(), report.view().applied().seq(report.from()));
-                peers.report(turn, report.from(), report.view());
+                lane.confirm(step, report.from(), report.view().applied().seq(report.from()));
+                peers.report(step, report.from(), report.view());
             }
         }
 
@@ -365,39 +354,40 @@ public final class Replica implements Stepper {
         public void peerUp(Input.PeerUp up) {
             if (takesFrom(up.peer())) {
                 judge(up.peer(), up.view());
-                ahead.confirm(turn, up.peer(), up.view().applied().seq(up.peer()));
-                peers.up(turn, up.peer(), up.view());
-                digests.linkChanged(turn, up.peer());
-                sink.peerUp(turn, up.peer());
-                askIfNewcomer(turn);
+                lane.confirm(step, up.peer(), up.view().applied().seq(up.peer()));
+                peers.up(step, up.peer(), up.view());
+                digests.linkChanged(step, up.peer());
+                sink.peerUp(step, up.peer());
+                askIfNewcomer(step);
             }
         }
 
         @Override
         public void peerDown(Input.PeerDown down) {
             peers.down(down.peer());
-            digests.linkChanged(turn, down.peer());
+            digests.linkChanged(step, down.peer());
         }
 
         @Override
         public void members(Input.Members heard) {
             members = heard.table();
-            deriving.members(members);
-            evidence.members(members);
-            members.retired().stream().filter(retired -> !takesFrom(retired)).forEach(retired -> {
-                peers.forget(retired);
-                ahead.forget(turn, retired);
+            step.members = members;
+            retired.members(members);
+            rollbacks.members(members);
+            members.retired().stream().filter(peer -> !takesFrom(peer)).forEach(peer -> {
+                peers.forget(peer);
+                lane.forget(step, peer);
             });
         }
 
         @Override
         public void tick(Input.Tick tick) {
-            turn.ticked = true;
+            step.ticked = true;
         }
 
         @Override
         public void proceed(Input.Proceed proceed) {
-            turn.proceeds = true;
+            step.proceeds = true;
         }
 
         @Override
@@ -407,36 +397,36 @@ public final class Replica implements Stepper {
 
         @Override
         public void repair(Input.Repair repair) {
-            repairing.column(turn, repair);
+            counting.repair(step, repair);
         }
 
         @Override
         public void deriveRows(Input.DeriveRows rows) {
-            repairing.rows(turn, rows);
+            step.load(rows.rows().stream().map(MemberRow::key).toList());
+            step.deriveAnew(rows.rows());
         }
 
-        /** What a peer says of this replica's log, and whether it has forgotten what has not come here yet. */
+        /** Checks a report: it may show that a log is lost or forked, or that the peer has purged too early. */
         private void judge(ReplicaId peer, PeerView view) {
-            evidence.has(turn, peer, view.applied().of(self));
-            evidence.heard(turn, peer, view.heard().of(self));
-            boolean settled = !isPending() && !view.pending();
-            if (!newcomer && forks.judge(turn, peer, view, members) && !view.pending()) {
-                sink.ask(turn, peer);
+            rollbacks.has(step, peer, view.applied().of(self));
+            rollbacks.heard(step, peer, view.heard().of(self));
+            if (!newcomer && forks.judge(step, peer, view) && !view.pending()) {
+                sink.ask(step, peer);
             }
-            if (settled && !applied.vector().covers(view.purged())) {
-                String detail = "it has purged what leads to " + view.purged() + ", here is " + applied.vector();
-                turn.faults.add(new Outcome.Fault(Outcome.Fault.Kind.PURGED_BEYOND, peer, self, detail));
+            if (!isPending() && !view.pending() && !step.applied.covers(view.purged())) {
+                String detail = "it has purged what leads to " + view.purged() + ", here is " + step.applied;
+                step.fault(Outcome.Fault.Kind.PURGED_BEYOND, peer, self, detail);
             }
         }
     }
 
-    /** Sends each message of a peer to the part that knows it. */
+    /** Gives each message of a peer to the class that handles it. */
     private final class FromPeer implements Message.Visitor<Void> {
-        private final Turn turn;
+        private final StepState step;
         private final ReplicaId from;
 
-        private FromPeer(Turn turn, ReplicaId from) {
-            this.turn = turn;
+        private FromPeer(StepState step, ReplicaId from) {
+            this.step = step;
             this.from = from;
         }
 
@@ -450,80 +440,80 @@ public final class Replica implements Stepper {
                 return null;
             }
             if (forks.isForked(message.origin())) {
-                // No record says which of the branches it is of.
+                // A record does not say to which branch it belongs.
                 return null;
             }
-            boolean anyNew = records.apply(turn, from, message, members.isRetired(message.origin()));
-            peers.received(turn, from, message.origin(), anyNew);
+            boolean anyNew = records.apply(step, from, message);
+            peers.received(step, from, message.origin(), anyNew);
             return null;
         }
 
-        /** A peer that relays own records knows where they end. */
+        /** A peer sends own records back. This replica applies none, but they show how far the peer has its log. */
         private void ownRecords(Message.Records message) {
             int last = message.records().size() - 1;
             if (last >= 0 && message.records().get(last).length >= Long.BYTES) {
                 long chain = ByteBuffer.wrap(message.records().get(last)).getLong();
-                evidence.has(turn, from, new LogPosition(message.firstSeq() + last, chain));
+                rollbacks.has(step, from, new LogPosition(message.firstSeq() + last, chain));
             }
         }
 
         @Override
         public Void ack(Message.Ack ack) {
             if (takesFrom(from)) {
-                evidence.has(turn, from, ack.applied().of(self));
-                peers.ack(turn, from, ack.applied());
+                rollbacks.has(step, from, ack.applied().of(self));
+                peers.ack(step, from, ack.applied());
             }
             return null;
         }
 
         @Override
         public Void pull(Message.Pull pull) {
-            peers.pull(turn, from, pull.origin(), pull.afterSeq());
+            peers.pull(step, from, pull.origin(), pull.afterSeq());
             return null;
         }
 
         @Override
         public Void trimmed(Message.Trimmed trimmed) {
-            boolean gap = applied.seq(trimmed.origin()) + 1 < trimmed.firstSeq();
+            boolean gap = step.applied.seq(trimmed.origin()) + 1 < trimmed.firstSeq();
             boolean serves = peers.reported(from).map(view -> !view.pending()).orElse(false);
             if (takesFrom(from) && gap && serves && !trimmed.origin().equals(self)) {
-                sink.ask(turn, from);
+                sink.ask(step, from);
             }
             return null;
         }
 
         @Override
         public Void snapshotPull(Message.SnapshotPull pull) {
-            // A newcomer must be a member, durably, before the view is taken: from then on it holds up purging.
+            // A newcomer must be a durable member before the snapshot begins: from then on no member purges without it.
             boolean member = members.isActive(from);
             if (member && !newcomer && pull.chunk() == 1) {
-                sink.giveWay(turn, from);
+                sink.giveWay(step, from);
             }
-            source.pull(turn, from, pull, member, isPending());
+            source.pull(step, from, pull, member, isPending());
             return null;
         }
 
         @Override
         public Void snapshotPart(Message.SnapshotPart part) {
             if (takesFrom(from)) {
-                sink.part(turn, from, part)
+                sink.part(step, from, part)
                         .ifPresent(head ->
-                                evidence.heard(turn, from, head.applied().of(self)));
+                                rollbacks.heard(step, from, head.applied().of(self)));
             }
             return null;
         }
 
         @Override
         public Void snapshotGone(Message.SnapshotGone gone) {
-            sink.gone(turn, from, gone);
+            sink.gone(step, from, gone);
             return null;
         }
 
         @Override
-        public Void lane(Message.Lane lane) {
+        public Void lane(Message.CountLane message) {
             boolean taken = takesFrom(from) && rules.takesColumn(from, self, members.isRetired(from));
             if (taken && !newcomer) {
-                rules.takeAhead(turn, ahead, from, lane.end(), lane.columns(), applied.seq(from));
+                rules.takeAhead(step, lane, from, message.end(), message.columns(), step.applied.seq(from));
             }
             return null;
         }
@@ -531,7 +521,7 @@ public final class Replica implements Stepper {
         @Override
         public Void digest(Message.Digest digest) {
             if (takesFrom(from)) {
-                digests.heard(turn, from, digest, isPending());
+                digests.heard(step, from, digest, isPending());
             }
             return null;
         }
@@ -539,9 +529,22 @@ public final class Replica implements Stepper {
         @Override
         public Void digestRows(Message.DigestRows rows) {
             if (takesFrom(from)) {
-                digests.rows(turn, from, rows);
+                digests.rows(step, from, rows);
             }
             return null;
         }
+    }
+
+    /** What it means that a shard has no data when its replica is made. */
+    public enum Beginning {
+        /** Nobody has tapped anything. */
+        SETTLED,
+        /** The node is a newcomer: a peer has what is missing, and the shard takes a snapshot before anything else. */
+        JOINING,
+        /**
+         * The node was told to be one of a cluster's first. It may also have lost its disk, and be started by the same command:
+         * so it joins whoever has anything, and goes on without a snapshot only if its peers are as empty as it is.
+         */
+        FOUNDING
     }
 }

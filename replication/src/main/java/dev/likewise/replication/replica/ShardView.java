@@ -3,7 +3,7 @@ package dev.likewise.replication.replica;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ForkTips;
+import dev.likewise.replication.store.ForkTips;
 import java.util.Map;
 
 /**
@@ -58,5 +58,17 @@ public record ShardView(
 
     public ShardView {
         heardUntil = Map.copyOf(heardUntil);
+    }
+
+    /**
+     * Tombstones of one shard, as the last whole sweep of the purge queue found them.
+     *
+     * @param live those that may be purged one day
+     * @param credited those that stay until another tap replaces them, as they have credits
+     * @param purged how many were purged since the replica was made
+     */
+    public record TombstoneGauges(long live, long credited, long purged) {
+        /** Before the first sweep. */
+        public static final TombstoneGauges NONE = new TombstoneGauges(0, 0, 0);
     }
 }

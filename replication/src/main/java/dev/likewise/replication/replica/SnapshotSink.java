@@ -1,22 +1,23 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StageWrite;
-import dev.likewise.replication.port.StagedSnapshot;
-import dev.likewise.replication.port.StoreException;
 import dev.likewise.replication.replica.Outcome.Fault;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.wire.ChunkReader.DecodedChunk;
 import dev.likewise.replication.wire.ChunkReader;
-import dev.likewise.replication.wire.DecodedChunk;
-import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.replication.wire.SnapshotHeads.Head;
+import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.replication.wire.StageNotes;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,8 @@ final class SnapshotSink {
     private final SnapshotSettings settings;
     private final HybridClock clock;
     private final Rules rules;
-    private final RemoteEdges edges;
-    private final Applied applied;
-    private final Forks forks;
+    private final Counting counting;
+    private final ForkDetector forks;
     private final ShardReader store;
 
     /** What is under way; {@code null} if nothing is. */
@@ -55,16 +55,14 @@ final class SnapshotSink {
             SnapshotSettings settings,
             HybridClock clock,
             Rules rules,
-            RemoteEdges edges,
-            Applied applied,
-            Forks forks,
+            Counting counting,
+            ForkDetector forks,
             ShardReader store) {
         this.self = self;
         this.settings = settings;
         this.clock = clock;
         this.rules = rules;
-        this.edges = edges;
-        this.applied = applied;
+        this.counting = counting;
         this.forks = forks;
         this.store = store;
         store.staged().ifPresent(this::resume);
@@ -94,54 +92,54 @@ final class SnapshotSink {
     }
 
     /** Whether {@link #merge} would go on now: not as long as retired replicas of the snapshot's head are unknown here. */
-    boolean hasWork(MemberTable members) {
-        return isMerging() && knowsRetired(members);
+    boolean hasWork(StepState step) {
+        return isMerging() && knowsRetired(step);
     }
 
     /** Retired replicas come first: their columns are not taken. */
-    private boolean knowsRetired(MemberTable members) {
-        return head != null && members.retired().containsAll(head.members().retired());
+    private boolean knowsRetired(StepState step) {
+        return head != null && step.members.retired().containsAll(head.members().retired());
     }
 
     /** Asks a peer, unless there is something under way. */
-    void ask(Turn turn, ReplicaId peer) {
+    void ask(StepState step, ReplicaId peer) {
         if (isPending()) {
             return;
         }
         notes = StageNotes.asked(peer);
         done = 0;
         head = null;
-        movedAt = turn.now.ticks();
-        begin(turn);
+        movedAt = step.now.ticks();
+        begin(step);
     }
 
     /**
      * Asks for the first chunk. Each time under a new id: the source begins a view with it, and if it has lost the one
      * before, chunks of two views must not be taken for one snapshot.
      */
-    private void begin(Turn turn) {
-        id = clock.now(turn.now.wallMicros()).packed();
+    private void begin(StepState step) {
+        id = clock.now(step.now.wallMicros()).packed();
         askedTo = 0;
-        turn.stage.add(new StageWrite.Put(id, 0, notes.toBytes()));
-        pull(turn);
+        step.stage.add(new StageWrite.Put(id, 0, notes.toBytes()));
+        pull(step);
     }
 
     /** Asks for what did not come. */
-    private void askAgain(Turn turn) {
+    private void askAgain(StepState step) {
         if (done == 0) {
-            turn.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
-            begin(turn);
+            step.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
+            begin(step);
         } else {
             askedTo = done;
-            pull(turn);
+            pull(step);
         }
     }
 
     /** A link to a peer stands: if it is the source, goes on with it. */
-    void peerUp(Turn turn, ReplicaId peer) {
+    void peerUp(StepState step, ReplicaId peer) {
         if (isFetchingFrom(peer)) {
-            movedAt = turn.now.ticks();
-            askAgain(turn);
+            movedAt = step.now.ticks();
+            askAgain(step);
         }
     }
 
@@ -150,16 +148,16 @@ final class SnapshotSink {
     }
 
     /** Asks for the chunks that the window has room for; before the first one is there, for that one only. */
-    private void pull(Turn turn) {
-        askedAt = turn.now.ticks();
+    private void pull(StepState step) {
+        askedAt = step.now.ticks();
         int to = done == 0 ? 1 : done + settings.windowChunks();
         for (askedTo = Math.max(askedTo, done); askedTo < to; askedTo++) {
-            turn.sends.add(new Outcome.Send(notes.source(), new Message.SnapshotPull(id, askedTo + 1)));
+            step.send(notes.source(), new Message.SnapshotPull(id, askedTo + 1));
         }
     }
 
     /** Where others' logs end in the snapshot that is on its way in, as far as that is not applied. */
-    VersionVector beyond(MemberTable members) {
+    VersionVector beyond(VersionVector applied, MemberTable members) {
         VersionVector ends = VersionVector.EMPTY;
         if (isPending() && head != null) {
             for (Map.Entry<ReplicaId, LogPosition> end : head.applied().asMap().entrySet()) {
@@ -178,7 +176,7 @@ final class SnapshotSink {
      *
      * @return the head, if that is what it was
      */
-    Optional<Head> part(Turn turn, ReplicaId from, Message.SnapshotPart part) {
+    Optional<Head> part(StepState step, ReplicaId from, Message.SnapshotPart part) {
         if (!isFetchingFrom(from) || part.id() != id || part.chunk() != done + 1) {
             return Optional.empty();
         }
@@ -186,19 +184,19 @@ final class SnapshotSink {
             check(part);
         } catch (IllegalArgumentException unreadable) {
             String detail = "chunk " + part.chunk() + ": " + unreadable.getMessage();
-            turn.faults.add(new Fault(Fault.Kind.SNAPSHOT_UNREADABLE, from, from, detail));
-            abandon(turn);
+            step.fault(Fault.Kind.SNAPSHOT_UNREADABLE, from, from, detail);
+            abandon(step);
             return Optional.empty();
         }
         done = part.chunk();
-        movedAt = turn.now.ticks();
-        turn.stage.add(new StageWrite.Put(id, part.chunk(), part.content()));
+        movedAt = step.now.ticks();
+        step.stage.add(new StageWrite.Put(id, part.chunk(), part.content()));
         if (part.last()) {
             notes = notes.complete(done, SnapshotHeads.write(head));
-            turn.stage.add(new StageWrite.Put(id, 0, notes.toBytes()));
+            step.stage.add(new StageWrite.Put(id, 0, notes.toBytes()));
             done = 0;
         } else {
-            pull(turn);
+            pull(step);
         }
         return part.chunk() == 1 ? Optional.of(head) : Optional.empty();
     }
@@ -209,7 +207,7 @@ final class SnapshotSink {
             head = SnapshotHeads.read(part.content());
             return;
         }
-        RemoteEdges.check(ChunkReader.read(part.content()).edges(), head.applied());
+        ChunkReader.read(part.content()).checkWriters(head.applied());
     }
 
     /**
@@ -217,23 +215,23 @@ final class SnapshotSink {
      * any length, one has a smaller id than who asks it; as long as nothing has come it gives way, or all would refuse each
      * other for ever.
      */
-    void giveWay(Turn turn, ReplicaId peer) {
+    void giveWay(StepState step, ReplicaId peer) {
         boolean nothingCame = isPending() && !notes.isComplete() && done == 0;
         if (nothingCame && self.compareTo(peer) < 0) {
-            abandon(turn);
+            abandon(step);
         }
     }
 
     /** The source does not serve this snapshot any more. */
-    void gone(Turn turn, ReplicaId from, Message.SnapshotGone gone) {
+    void gone(StepState step, ReplicaId from, Message.SnapshotGone gone) {
         if (isFetchingFrom(from) && gone.id() == id) {
-            abandon(turn);
+            abandon(step);
         }
     }
 
-    private void abandon(Turn turn) {
-        turn.leftFetching++;
-        turn.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
+    private void abandon(StepState step) {
+        step.leftFetching++;
+        step.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
         notes = null;
         head = null;
     }
@@ -242,16 +240,16 @@ final class SnapshotSink {
      * Asks again for what did not come, with pauses that double, as an answer to the request before is not taken any more;
      * and gives up a source that says nothing, or that is retired.
      */
-    void tick(Turn turn, MemberTable members) {
+    void tick(StepState step) {
         if (!isPending() || notes.isComplete()) {
             return;
         }
-        long now = turn.now.ticks();
+        long now = step.now.ticks();
         movedAt = movedAt == 0 ? now : movedAt;
-        if (members.isRetired(notes.source()) || now - movedAt >= settings.giveUpMillis()) {
-            abandon(turn);
+        if (step.members.isRetired(notes.source()) || now - movedAt >= settings.giveUpMillis()) {
+            abandon(step);
         } else if (now - askedAt >= Math.max(settings.retryMillis(), askedAt - movedAt)) {
-            askAgain(turn);
+            askAgain(step);
         }
     }
 
@@ -260,24 +258,24 @@ final class SnapshotSink {
      *
      * @return the snapshot's head when that was the last, so that all of it is merged
      */
-    Optional<Head> merge(Turn turn, MemberTable members) {
+    Optional<Head> merge(StepState step) {
         boolean completeBefore =
-                isPending() && rules.mayMerge(notes.isComplete()) && turn.stage.isEmpty() && knowsRetired(members);
+                isPending() && rules.mayMerge(notes.isComplete()) && step.stage.isEmpty() && knowsRetired(step);
         if (!completeBefore) {
             return Optional.empty();
         }
         if (done < notes.lastChunk()) {
-            mergeChunk(turn, members, done + 1);
+            mergeChunk(step, done + 1);
             done++;
         }
-        return rules.mayRaise(done == notes.lastChunk()) ? Optional.of(end(turn, members)) : Optional.empty();
+        return rules.mayRaise(done == notes.lastChunk()) ? Optional.of(end(step)) : Optional.empty();
     }
 
-    private void mergeChunk(Turn turn, MemberTable members, int number) {
+    private void mergeChunk(StepState step, int number) {
         if (number > 1) {
-            merge(turn, members, read(number));
+            merge(step, read(number));
         }
-        turn.stage.add(new StageWrite.Erase(id, number, number));
+        step.stage.add(new StageWrite.Erase(id, number, number));
     }
 
     private DecodedChunk read(int number) {
@@ -288,47 +286,40 @@ final class SnapshotSink {
         return ChunkReader.read(content);
     }
 
-    private void merge(Turn turn, MemberTable members, DecodedChunk chunk) {
+    private void merge(StepState step, DecodedChunk chunk) {
         chunk.columns()
                 .forEach((subject, columns) -> columns.forEach((replica, column) -> {
-                    if (rules.takesColumn(replica, self, members.isRetired(replica))) {
-                        hear(turn, subject, replica, column);
+                    if (rules.takesColumn(replica, self, step.members.isRetired(replica))) {
+                        hear(step, subject, replica, column);
                     }
                 }));
-        turn.load(chunk.edges().stream().map(DecodedChunk.KeyedEdge::key).toList());
-        chunk.edges().forEach(row -> merge(turn, row));
+        step.load(chunk.registers().stream().map(DecodedChunk.Row::key).toList());
+        chunk.registers().forEach(row -> counting.merge(step, row.key(), row.register(), head.applied()));
     }
 
-    private void hear(Turn turn, Subject subject, ReplicaId replica, PnCounter heard) {
-        PnCounter held = turn.column(subject, replica);
+    private void hear(StepState step, Subject subject, ReplicaId replica, PnCounter heard) {
+        PnCounter held = step.column(subject, replica);
         PnCounter after = rules.heardColumn(held, heard);
         if (!after.equals(held)) {
-            turn.setColumn(subject, replica, after);
-        }
-    }
-
-    private void merge(Turn turn, DecodedChunk.KeyedEdge row) {
-        EdgeKey key = row.key();
-        if (rules.replaces(row.edge(), turn.register(key).edge())) {
-            edges.replace(turn, key, row.edge(), head.applied());
+            step.setColumn(subject, replica, after);
         }
     }
 
     /** Says that all of it is here: V, G and H move, the records in between are never coming. */
-    private Head end(Turn turn, MemberTable members) {
+    private Head end(StepState step) {
         Head merged = head;
-        turn.merged++;
+        step.merged++;
         merged.applied().asMap().forEach((origin, position) -> {
-            LogPosition held = applied.of(origin);
+            LogPosition held = step.applied.of(origin);
             if (!origin.equals(self) && position.seq() > held.seq()) {
-                forks.leap(turn, origin, members);
-                turn.trims.put(origin, held.seq());
-                turn.dropRecords(origin);
-                applied.advance(origin, position);
+                forks.leap(step, origin);
+                step.trims.put(origin, held.seq());
+                step.dropRecords(origin);
+                step.advance(origin, position);
             }
         });
-        turn.markPurged(merged.purged(), merged.horizon());
-        turn.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
+        step.markPurged(merged.purged(), merged.horizon());
+        step.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
         notes = null;
         head = null;
         return merged;

@@ -1,11 +1,11 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.EdgeKey;
-import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.ShardMoment;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.wire.ChunkBuilder;
 import dev.likewise.replication.wire.SnapshotHeads;
 import java.util.ArrayDeque;
@@ -26,7 +26,7 @@ import java.util.TreeMap;
  */
 final class SnapshotSource {
     /** Where a chunk begins. */
-    private record Cursor(boolean inRegisters, Optional<Subject> subject, Optional<EdgeKey> key) {
+    private record Cursor(boolean inRegisters, Optional<Subject> subject, Optional<RegisterKey> key) {
         private static final Cursor START = new Cursor(false, Optional.empty(), Optional.empty());
         private static final Cursor REGISTERS = new Cursor(true, Optional.empty(), Optional.empty());
     }
@@ -49,7 +49,6 @@ final class SnapshotSource {
     }
 
     private final SnapshotSettings settings;
-    private final Rules rules;
     private final ShardReader store;
     private final NavigableMap<ReplicaId, Serving> serving = new TreeMap<>();
     /** The last snapshot of each peer that was begun here, so long as this replica lives. */
@@ -57,9 +56,8 @@ final class SnapshotSource {
 
     private final Deque<Wanted> wanted = new ArrayDeque<>();
 
-    SnapshotSource(SnapshotSettings settings, Rules rules, ShardReader store) {
+    SnapshotSource(SnapshotSettings settings, ShardReader store) {
         this.settings = settings;
-        this.rules = rules;
         this.store = store;
     }
 
@@ -70,11 +68,11 @@ final class SnapshotSource {
      * @param member whether the peer is an active member, durably
      * @param pending whether this shard waits for a snapshot itself, and so begins none
      */
-    void pull(Turn turn, ReplicaId from, Message.SnapshotPull pull, boolean member, boolean pending) {
+    void pull(StepState step, ReplicaId from, Message.SnapshotPull pull, boolean member, boolean pending) {
         Serving known = serving.get(from);
         // Ids of one peer rise; a request that was under way for long must not begin a second view under its id.
         boolean begins = pull.chunk() == 1 && pull.id() > begun.getOrDefault(from, 0L);
-        if (begins && rules.mayServe(member, pending)) {
+        if (begins && member && !pending) {
             close(from);
             if (serving.size() < settings.viewsMax()) {
                 known = new Serving(pull.id(), store.moment());
@@ -83,11 +81,11 @@ final class SnapshotSource {
             }
         }
         boolean served = known != null && known.id == pull.id() && serving.containsKey(from);
-        if (!served || !rules.mayServe(member, false)) {
-            turn.sends.add(new Outcome.Send(from, new Message.SnapshotGone(pull.id())));
+        if (!served || !member) {
+            step.send(from, new Message.SnapshotGone(pull.id()));
             return;
         }
-        known.askedAt = turn.now.ticks();
+        known.askedAt = step.now.ticks();
         Wanted chunk = new Wanted(from, pull.id(), pull.chunk());
         if (wanted.size() < settings.viewsMax() * settings.windowChunks() && !wanted.contains(chunk)) {
             wanted.addLast(chunk);
@@ -100,24 +98,24 @@ final class SnapshotSource {
     }
 
     /** Sends the next chunk that is wanted, if any. */
-    void serve(Turn turn, MemberTable members) {
+    void serve(StepState step) {
         while (!wanted.isEmpty()) {
             Wanted next = wanted.removeFirst();
             Serving known = serving.get(next.peer());
             // A start that is not known belongs to a chunk asked for out of turn; it will be asked for again.
             if (known != null && known.id == next.id() && next.chunk() <= known.starts.size() + 1) {
-                Message.SnapshotPart part = chunk(known, next.chunk(), members);
-                turn.served += part.last() ? 1 : 0;
+                Message.SnapshotPart part = chunk(step, known, next.chunk());
+                step.served += part.last() ? 1 : 0;
                 known.whole |= part.last();
-                turn.sends.add(new Outcome.Send(next.peer(), part));
+                step.send(next.peer(), part);
                 break;
             }
         }
     }
 
-    private Message.SnapshotPart chunk(Serving known, int number, MemberTable members) {
+    private Message.SnapshotPart chunk(StepState step, Serving known, int number) {
         if (number == 1) {
-            byte[] head = SnapshotHeads.write(members, known.moment.state());
+            byte[] head = SnapshotHeads.write(step.members, known.moment.state());
             return new Message.SnapshotPart(known.id, 1, false, head);
         }
         ChunkBuilder builder = new ChunkBuilder();
@@ -147,7 +145,7 @@ final class SnapshotSource {
     private Optional<Cursor> registers(Serving known, Cursor start, ChunkBuilder builder) {
         List<ShardMoment.KeyedRegister> rows = known.moment.registers(start.key(), settings.chunkRows());
         for (ShardMoment.KeyedRegister row : rows) {
-            builder.edge(row.key(), row.register().edge());
+            builder.register(row.key(), row.stored().register());
             if (builder.bytes() >= SnapshotSettings.CHUNK_BYTES) {
                 return Optional.of(new Cursor(true, Optional.empty(), Optional.of(row.key())));
             }
@@ -161,11 +159,11 @@ final class SnapshotSource {
     }
 
     /** Ends what nobody has asked for in a long time. */
-    void tick(Turn turn) {
+    void tick(StepState step) {
         List.copyOf(serving.keySet()).stream()
-                .filter(peer -> turn.now.ticks() - serving.get(peer).askedAt >= settings.giveUpMillis())
+                .filter(peer -> step.now.ticks() - serving.get(peer).askedAt >= settings.giveUpMillis())
                 .forEach(peer -> {
-                    turn.leftServing += serving.get(peer).whole ? 0 : 1;
+                    step.leftServing += serving.get(peer).whole ? 0 : 1;
                     close(peer);
                 });
     }

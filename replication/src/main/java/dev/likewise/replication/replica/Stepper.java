@@ -2,7 +2,8 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.replica.Replica.Beginning;
+import dev.likewise.replication.store.ShardReader;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,27 +1,26 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.LogExtent;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader;
 import java.util.List;
 
 /**
- * Erases the front of each origin's log: what all active members have, and what is beyond the bounds.
+ * Erases the beginning of each origin's log: records that all active members have, and records beyond the limits of size and
+ * age.
  *
- * <p>Invariant: an own record that no active member has is never erased. Own records also stay for consumers of events as
- * long as the settings say; others' records have no such consumers here.
+ * <p>Invariant: an own record that no other active member has is never erased. Own records also stay for consumers of events.
  */
 final class Trimming {
     private final ReplicaId self;
     private final RetentionSettings settings;
     private final Rules rules;
     private final ShardReader store;
-    private final Stability stability;
-    private final Applied applied;
-    private final OwnEvidence evidence;
+    private final Peers peers;
+    private final RollbackDetector evidence;
     private long dueAt;
 
     Trimming(
@@ -29,80 +28,86 @@ final class Trimming {
             RetentionSettings settings,
             Rules rules,
             ShardReader store,
-            Stability stability,
-            Applied applied,
-            OwnEvidence evidence) {
+            Peers peers,
+            RollbackDetector evidence) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
-        this.stability = stability;
-        this.applied = applied;
+        this.peers = peers;
         this.evidence = evidence;
     }
 
-    /** Trims all logs, if it is time to. */
-    void tick(Turn turn, MemberTable members) {
-        if (turn.now.ticks() < dueAt) {
+    /** Trims all logs, once a pause. */
+    void tick(StepState step) {
+        if (step.now.ticks() < dueAt) {
             return;
         }
-        dueAt = turn.now.ticks() + settings.everyMillis();
-        for (ReplicaId origin : applied.vector().asMap().keySet()) {
+        dueAt = step.now.ticks() + settings.everyMillis();
+        for (ReplicaId origin : step.applied.asMap().keySet()) {
             LogExtent extent = store.logExtent(origin);
             if (extent.firstSeq() > 0) {
-                Log log = new Log(origin, extent, turn.now.wallMicros());
-                long last = origin.equals(self) ? ownLast(log) : othersLast(log, members);
+                Log log = new Log(origin, extent, step.applied.seq(origin), step.now.wallMicros());
+                long last = origin.equals(self) ? ownLast(log) : othersLast(step, log);
                 if (last >= extent.firstSeq()) {
-                    turn.trims.put(origin, last);
+                    step.trims.put(origin, last);
                 }
             }
         }
     }
 
-    private long othersLast(Log log, MemberTable members) {
-        return Math.max(
-                stability.everyoneHas(members, log.origin), log.beyond(settings.logBytes(), settings.logMillis()));
+    private long othersLast(StepState step, Log log) {
+        long everyoneHas = log.end;
+        for (ReplicaId member : step.members.active()) {
+            if (!member.equals(self)) {
+                everyoneHas = Math.min(everyoneHas, peers.acked(member).seq(log.origin));
+            }
+        }
+        return Math.max(everyoneHas, log.beyond(settings.logBytes(), settings.logMillis()));
     }
 
-    /** By what peers were seen to have of this very log: a peer that has as much of another branch has none of it. */
+    /** Counts only members that were seen to have this log, with the same chain; another branch does not count. */
     private long ownLast(Log log) {
         long events = log.beyond(settings.eventBytes(), settings.eventMillis());
-        long bounds = Math.min(events, log.beyond(settings.logBytes(), settings.logMillis()));
-        long someone = rules.mayTrimOwn(evidence.someoneHas(), applied.seq(self));
-        return Math.max(Math.min(evidence.everyoneHas(), events), Math.min(someone, bounds));
+        long limits = Math.min(events, log.beyond(settings.logBytes(), settings.logMillis()));
+        long someoneHas = rules.mayTrimOwn(evidence.someoneHas(), log.end);
+        return Math.max(Math.min(evidence.everyoneHas(), events), Math.min(someoneHas, limits));
     }
 
-    /** One origin's log, to be looked at once. */
+    /** One origin's log during one trim. */
     private final class Log {
         private final ReplicaId origin;
         private final LogExtent extent;
+        private final long end;
         private final long wallMicros;
 
-        private Log(ReplicaId origin, LogExtent extent, long wallMicros) {
+        private Log(ReplicaId origin, LogExtent extent, long end, long wallMicros) {
             this.origin = origin;
             this.extent = extent;
+            this.end = end;
             this.wallMicros = wallMicros;
         }
 
-        /** The number of the last record beyond one of two bounds; before the first if there is none. */
+        /** The number of the last record beyond one of two limits; the number before the first record if there is none. */
         private long beyond(long bytes, long millis) {
             return Math.max(beyondBytes(bytes), beyondAge(millis));
         }
 
-        /** As if all records had the same size: what that is off by, the next trim makes good. */
+        /** Assumes that all records have the same size. The next trim corrects the error. */
         private long beyondBytes(long bytes) {
             long surplus = extent.bytes() - bytes;
             if (surplus <= 0) {
                 return extent.firstSeq() - 1;
             }
-            long records = applied.seq(origin) - extent.firstSeq() + 1;
+            long records = end - extent.firstSeq() + 1;
             return extent.firstSeq() - 1 + (long) ((double) records * surplus / extent.bytes());
         }
 
+        /** Binary search, as the times of records rise. */
         private long beyondAge(long millis) {
             long cutMicros = wallMicros - 1_000 * millis;
             long old = extent.firstSeq() - 1;
-            long young = applied.seq(origin) + 1;
+            long young = end + 1;
             if (young - old > 1 && !isOlder(extent.firstSeq(), cutMicros)) {
                 return old;
             }

@@ -1,9 +1,9 @@
 package dev.likewise.replication.wire;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.SnapshotChunk;
@@ -43,33 +43,33 @@ public final class ChunkBuilder {
         return bytes;
     }
 
-    /** Adds an edge. */
-    public void edge(EdgeKey key, Edge edge) {
-        ReplicaId replica = edge.stamp().replica();
-        Credits credits = edge.credits();
-        boolean plain = edge.present() ? credits.isOnly(replica) : credits.isEmpty();
-        long micros = edge.stamp().time().micros();
+    /** Adds a register. */
+    public void register(RegisterKey key, Register register) {
+        ReplicaId replica = register.stamp().replica();
+        Credits credits = register.credits();
+        boolean plain = register.present() ? credits.isOnly(replica) : credits.isEmpty();
+        long micros = register.stamp().time().micros();
         if (!plain) {
             addCredits(chunk.getEdgeMembersCount(), credits);
         }
-        if (!edge.since().equals(edge.stamp().time())) {
+        if (!register.since().equals(register.stamp().time())) {
             chunk.addSinceEdges(chunk.getEdgeMembersCount());
-            chunk.addSinceTimes(edge.since().packed());
+            chunk.addSinceTimes(register.since().packed());
             bytes += ROW_BYTES;
         }
         chunk.addEdgeMembers(key.member());
         chunk.addEdgeSubjects(indexOf(key.subject()));
         chunk.addEdgeReplicas(indexOf(replica));
         chunk.addEdgeMicros(micros - previousMicros);
-        chunk.addEdgeCounters(edge.stamp().time().counter());
-        chunk.addEdgeFlags((edge.present() ? 0 : ABSENT) | (plain ? 0 : EXPLICIT_CREDITS));
+        chunk.addEdgeCounters(register.stamp().time().counter());
+        chunk.addEdgeFlags((register.present() ? 0 : ABSENT) | (plain ? 0 : EXPLICIT_CREDITS));
         previousMicros = micros;
         bytes += ROW_BYTES + key.member().length();
     }
 
-    private void addCredits(int edge, Credits credits) {
+    private void addCredits(int register, Credits credits) {
         credits.forEach((replica, amount) -> {
-            chunk.addCreditEdges(edge);
+            chunk.addCreditEdges(register);
             chunk.addCreditReplicas(indexOf(replica));
             chunk.addCreditAmounts(amount);
             bytes += ROW_BYTES;

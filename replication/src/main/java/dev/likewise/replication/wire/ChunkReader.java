@@ -7,15 +7,16 @@ import static dev.likewise.replication.wire.Columnar.required;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.SnapshotChunk;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,7 +48,7 @@ public final class ChunkReader {
     public static DecodedChunk read(byte[] content) {
         try {
             ChunkReader reader = new ChunkReader(SnapshotChunk.parseFrom(content));
-            return new DecodedChunk(reader.columns(), reader.edges());
+            return new DecodedChunk(reader.columns(), reader.registers());
         } catch (InvalidProtocolBufferException | ArithmeticException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("a chunk of a snapshot: " + e.getMessage(), e);
         }
@@ -70,7 +71,7 @@ public final class ChunkReader {
         return columns;
     }
 
-    private List<DecodedChunk.KeyedEdge> edges() {
+    private List<DecodedChunk.Row> registers() {
         int n = chunk.getEdgeMembersCount();
         requireLength("edge_subjects", chunk.getEdgeSubjectsCount(), n, true);
         requireLength("edge_replicas", chunk.getEdgeReplicasCount(), n, true);
@@ -81,22 +82,22 @@ public final class ChunkReader {
                 chunk.getCreditEdgesList(), chunk.getCreditReplicasList(), chunk.getCreditAmountsList(), replicas);
         NavigableMap<Integer, HybridTimestamp> since =
                 Columnar.since(chunk.getSinceEdgesList(), chunk.getSinceTimesList());
-        List<DecodedChunk.KeyedEdge> edges = new ArrayList<>(n);
-        Set<EdgeKey> seen = new HashSet<>();
+        List<DecodedChunk.Row> registers = new ArrayList<>(n);
+        Set<RegisterKey> seen = new HashSet<>();
         long micros = 0;
         for (int i = 0; i < n; i++) {
             micros = Math.addExact(micros, chunk.getEdgeMicros(i));
-            EdgeKey key = new EdgeKey(
+            RegisterKey key = new RegisterKey(
                     subjects.get(cell(chunk.getEdgeSubjectsList(), i)), Ids.check("member", chunk.getEdgeMembers(i)));
             require(seen.add(key), "an edge given twice");
-            edges.add(new DecodedChunk.KeyedEdge(key, edge(i, micros, explicit, since)));
+            registers.add(new DecodedChunk.Row(key, register(i, micros, explicit, since)));
         }
         require(explicit.isEmpty(), "credits of an edge that does not carry any");
         require(since.isEmpty(), "a time of an edge that is not there");
-        return edges;
+        return registers;
     }
 
-    private Edge edge(
+    private Register register(
             int i, long micros, NavigableMap<Integer, Credits> explicit, NavigableMap<Integer, HybridTimestamp> since) {
         int flags = cell(chunk.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "edge flags that are not known; update this node");
@@ -107,6 +108,30 @@ public final class ChunkReader {
                 : present ? Credits.of(replica, 1) : Credits.NONE;
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));
         HybridTimestamp repeated = since.remove(i);
-        return new Edge(new Stamp(time, replica), present, credits, repeated == null ? time : repeated);
+        return new Register(new Stamp(time, replica), present, credits, repeated == null ? time : repeated);
+    }
+
+    /**
+     * A chunk of a snapshot that was read.
+     *
+     * @param columns all columns of some subjects
+     * @param registers some registers, each key once
+     */
+    public record DecodedChunk(NavigableMap<Subject, PnVector> columns, List<Row> registers) {
+        /**
+         * Checks that the writer of each register is in the vector that the rows stand for.
+         *
+         * @throws IllegalArgumentException if one is not: no replica with that vector can have such a register
+         */
+        public void checkWriters(VersionVector applied) {
+            for (Row row : registers) {
+                if (applied.seq(row.register().stamp().replica()) == 0) {
+                    throw new IllegalArgumentException("an edge of a replica that is not in its vector");
+                }
+            }
+        }
+
+        /** One register and its key. */
+        public record Row(RegisterKey key, Register register) {}
     }
 }

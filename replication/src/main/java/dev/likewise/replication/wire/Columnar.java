@@ -50,30 +50,30 @@ final class Columnar {
         return subjects;
     }
 
-    /** Since when edges are as they are, of those where that is not their stamp's time. */
-    static NavigableMap<Integer, HybridTimestamp> since(List<Integer> edges, List<Long> times) {
-        requireLength("since_times", times.size(), edges.size(), false);
+    /** Since when registers are as they are, of those where that is not their stamp's time. */
+    static NavigableMap<Integer, HybridTimestamp> since(List<Integer> registers, List<Long> times) {
+        requireLength("since_times", times.size(), registers.size(), false);
         NavigableMap<Integer, HybridTimestamp> since = new TreeMap<>();
-        for (int i = 0; i < edges.size(); i++) {
-            require(since.put(edges.get(i), new HybridTimestamp(times.get(i))) == null, "an edge since two times");
+        for (int i = 0; i < registers.size(); i++) {
+            require(since.put(registers.get(i), new HybridTimestamp(times.get(i))) == null, "an edge since two times");
         }
         return since;
     }
 
-    /** Credits that are not the plain ones, by edge. */
+    /** Credits that are not the plain ones, by register. */
     static NavigableMap<Integer, Credits> credits(
-            List<Integer> edges, List<Integer> replicas, List<Integer> amounts, List<ReplicaId> names) {
-        int n = edges.size();
+            List<Integer> registers, List<Integer> replicas, List<Integer> amounts, List<ReplicaId> names) {
+        int n = registers.size();
         requireLength("credit_replicas", replicas.size(), n, false);
         requireLength("credit_amounts", amounts.size(), n, false);
         NavigableMap<Integer, Credits> credits = new TreeMap<>();
         for (int i = 0; i < n; i++) {
-            int edge = edges.get(i);
+            int register = registers.get(i);
             ReplicaId replica = names.get(replicas.get(i));
-            Credits before = credits.getOrDefault(edge, Credits.NONE);
+            Credits before = credits.getOrDefault(register, Credits.NONE);
             require(before.of(replica) == 0 && amounts.get(i) != 0, "a credit given twice, or of zero");
             require(before.size() < RecordBuilder.CREDITS_MAX, "more credits than an edge may carry");
-            credits.put(edge, before.plus(replica, amounts.get(i)));
+            credits.put(register, before.plus(replica, amounts.get(i)));
         }
         return credits;
     }

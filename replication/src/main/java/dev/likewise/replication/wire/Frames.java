@@ -7,8 +7,6 @@ import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.Ack;
 import dev.likewise.replication.proto.Digest;
 import dev.likewise.replication.proto.DigestRows;
@@ -23,6 +21,8 @@ import dev.likewise.replication.proto.SnapshotPart;
 import dev.likewise.replication.proto.SnapshotPull;
 import dev.likewise.replication.proto.Trimmed;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -108,8 +108,10 @@ public final class Frames {
             }
 
             @Override
-            public Frame lane(Message.Lane sent) {
-                return Frame.newBuilder().setLane(LaneFrames.of(shard, sent)).build();
+            public Frame lane(Message.CountLane sent) {
+                return Frame.newBuilder()
+                        .setLane(CountLaneFrames.of(shard, sent))
+                        .build();
             }
 
             @Override
@@ -151,7 +153,7 @@ public final class Frames {
                         new ForShard(frame.getSnapshotPart().getShard(), message(frame.getSnapshotPart()));
                     case SNAPSHOT_GONE ->
                         new ForShard(frame.getSnapshotGone().getShard(), message(frame.getSnapshotGone()));
-                    case LANE -> new ForShard(frame.getLane().getShard(), LaneFrames.message(frame.getLane()));
+                    case LANE -> new ForShard(frame.getLane().getShard(), CountLaneFrames.message(frame.getLane()));
                     case DIGEST -> new ForShard(frame.getDigest().getShard(), message(frame.getDigest()));
                     case DIGEST_ROWS -> new ForShard(frame.getDigestRows().getShard(), message(frame.getDigestRows()));
                     default -> null;

@@ -1,14 +1,14 @@
 package dev.likewise.replication.wire;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.store.StoredRecord;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ public final class RecordBuilder {
     static final int EXPLICIT_CREDITS = 4;
     static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS;
 
-    /** How many replicas' credits one edge may carry; whoever takes a tap or reads a record refuses more. */
+    /** How many replicas' credits one register may carry; whoever takes a tap or reads a record refuses more. */
     public static final int CREDITS_MAX = 256;
 
     /** No tap and no correction makes {@link #bytes} grow by more than this. */
@@ -49,30 +49,31 @@ public final class RecordBuilder {
     }
 
     /** Adds a tap that the origin took; the stamp's replica is the origin. */
-    public void tap(EdgeKey key, Edge edge, boolean changed) {
-        Credits credits = edge.credits();
-        boolean plain = edge.present() ? credits.isOnly(origin) : credits.isEmpty();
-        long micros = edge.stamp().time().micros();
+    public void tap(RegisterKey key, Register register, boolean changed) {
+        Credits credits = register.credits();
+        boolean plain = register.present() ? credits.isOnly(origin) : credits.isEmpty();
+        long micros = register.stamp().time().micros();
         if (!plain) {
             addCredits(record.getEdgeMembersCount(), credits);
         }
-        if (!edge.since().equals(edge.stamp().time())) {
+        if (!register.since().equals(register.stamp().time())) {
             record.addSinceEdges(record.getEdgeMembersCount());
-            record.addSinceTimes(edge.since().packed());
+            record.addSinceTimes(register.since().packed());
             bytes += ROW_BYTES;
         }
         record.addEdgeMembers(key.member());
         record.addEdgeSubjects(indexOf(key.subject()));
         record.addEdgeMicros(micros - previousMicros);
-        record.addEdgeCounters(edge.stamp().time().counter());
-        record.addEdgeFlags((edge.present() ? 0 : ABSENT) | (changed ? 0 : REFRESH) | (plain ? 0 : EXPLICIT_CREDITS));
+        record.addEdgeCounters(register.stamp().time().counter());
+        record.addEdgeFlags(
+                (register.present() ? 0 : ABSENT) | (changed ? 0 : REFRESH) | (plain ? 0 : EXPLICIT_CREDITS));
         previousMicros = micros;
         bytes += utf8Length(key.member()) + ROW_BYTES;
     }
 
-    private void addCredits(int edge, Credits credits) {
+    private void addCredits(int register, Credits credits) {
         credits.forEach((replica, amount) -> {
-            record.addCreditEdges(edge);
+            record.addCreditEdges(register);
             record.addCreditReplicas(indexOf(replica));
             record.addCreditAmounts(amount);
             bytes += ROW_BYTES;
@@ -80,7 +81,7 @@ public final class RecordBuilder {
     }
 
     /** Adds a move of the origin's column without a tap. */
-    public void correction(EdgeKey key, int delta) {
+    public void correction(RegisterKey key, int delta) {
         record.addCorrectionMembers(key.member());
         record.addCorrectionSubjects(indexOf(key.subject()));
         record.addCorrectionDeltas(delta);

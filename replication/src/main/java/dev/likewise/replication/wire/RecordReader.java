@@ -6,16 +6,16 @@ import static dev.likewise.replication.wire.Columnar.requireLength;
 import static dev.likewise.replication.wire.Columnar.required;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.store.StoredRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,10 +89,10 @@ public final class RecordReader {
                 : present ? Credits.of(origin, 1) : Credits.NONE;
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
         HybridTimestamp repeated = since.remove(i);
-        Edge edge = new Edge(new Stamp(time, origin), present, credits, repeated == null ? time : repeated);
+        Register register = new Register(new Stamp(time, origin), present, credits, repeated == null ? time : repeated);
         return new DecodedRecord.Tap(
                 key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i),
-                edge,
+                register,
                 (flags & RecordBuilder.REFRESH) == 0);
     }
 
@@ -131,7 +131,25 @@ public final class RecordReader {
         return corrections;
     }
 
-    private EdgeKey key(String member, List<Integer> subjectColumn, int i) {
-        return new EdgeKey(subjects.get(cell(subjectColumn, i)), Ids.check("member", member));
+    private RegisterKey key(String member, List<Integer> subjectColumn, int i) {
+        return new RegisterKey(subjects.get(cell(subjectColumn, i)), Ids.check("member", member));
+    }
+
+    /**
+     * A log record that was read.
+     *
+     * @param committedAt the origin's clock when it was made
+     * @param taps the origin's local taps, in order
+     * @param columns the origin's columns after the record, of the subjects where it changed
+     * @param corrections where the origin moved its column without a tap
+     */
+    public record DecodedRecord(
+            HybridTimestamp committedAt, List<Tap> taps, Map<Subject, PnCounter> columns, List<Correction> corrections) {
+
+        /** One tap as a register; {@code changed} if it changed presence where it was taken. */
+        public record Tap(RegisterKey key, Register register, boolean changed) {}
+
+        /** The origin's credit for a key moved by {@code delta}, not 0, as another's register replaced one. */
+        public record Correction(RegisterKey key, int delta) {}
     }
 }

@@ -4,9 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.ShardState;
 import dev.likewise.replication.proto.SnapshotHead;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.ShardState;
 import java.util.Set;
 
 /** The first chunk of a snapshot. */

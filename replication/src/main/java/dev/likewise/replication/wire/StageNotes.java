@@ -3,7 +3,7 @@ package dev.likewise.replication.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 
 /**
  * What the receiver of a snapshot keeps beside its chunks.

@@ -3,21 +3,21 @@ package dev.likewise.replication.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.StoreException;
-import dev.likewise.replication.replica.Beginning;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.PeerView;
+import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class ReplicaDriverTest {
     }
 
     private static Input.Tap like(String user) {
-        return new Input.Tap(EdgeKey.like("post", user), true, HybridTimestamp.ZERO, 0, user);
+        return new Input.Tap(RegisterKey.like("post", user), true, HybridTimestamp.ZERO, 0);
     }
 
     @Test
@@ -92,7 +92,7 @@ class ReplicaDriverTest {
                     throw new StoreException("full", null);
                 }));
 
-        assertThat(driver.abandon()).extracting(Input.Tap::context).containsExactly("a", "b");
+        assertThat(driver.abandon()).extracting(tap -> tap.key().member()).containsExactly("a", "b");
         assertThat(driver.abandon()).isEmpty();
         assertThat(driver.isIdle()).isTrue();
     }
@@ -118,7 +118,7 @@ class ReplicaDriverTest {
 
             @Override
             public void answer(List<Outcome.Reply> replies) {
-                replies.forEach(reply -> order.add("answer " + reply.tap().context()));
+                replies.forEach(reply -> order.add("answer " + reply.tap().key().member()));
             }
 
             @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.laws.Seeded;
 import dev.likewise.replication.feed.FeedEvent.Place;
+import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -12,10 +12,10 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.laws.Seeded;
 import dev.likewise.replication.memory.MemoryFaults;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,12 +68,12 @@ final class LogFiller {
                 List.of(rows).stream().filter(row -> !row.equals("correction")).count();
         int tap = 0;
         for (int i = 0; i < rows.length; i++) {
-            EdgeKey key = EdgeKey.like("p" + shard, "u" + i);
+            RegisterKey key = RegisterKey.like("p" + shard, "u" + i);
             switch (rows[i]) {
                 case "like" -> tap(builder, key, true, true);
                 case "unlike" -> tap(builder, key, false, true);
                 case "again" -> tap(builder, key, true, false);
-                case "author" -> tap(builder, new EdgeKey(new Subject(Relation.AUTHOR, "p"), "u"), true, true);
+                case "author" -> tap(builder, new RegisterKey(new Subject(Relation.AUTHOR, "p"), "u"), true, true);
                 default -> builder.correction(key, -2);
             }
             if (rows[i].equals("correction")) {
@@ -89,9 +89,9 @@ final class LogFiller {
         commit(shard, builder, seq);
     }
 
-    private void tap(RecordBuilder builder, EdgeKey key, boolean present, boolean changed) {
+    private void tap(RecordBuilder builder, RegisterKey key, boolean present, boolean changed) {
         Stamp stamp = new Stamp(HybridTimestamp.ofMicros(++micros), SELF);
-        builder.tap(key, new Edge(stamp, present, present ? Credits.of(SELF, 1) : Credits.NONE), changed);
+        builder.tap(key, new Register(stamp, present, present ? Credits.of(SELF, 1) : Credits.NONE), changed);
     }
 
     private void commit(int shard, RecordBuilder builder, long seq) {

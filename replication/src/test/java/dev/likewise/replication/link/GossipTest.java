@@ -8,6 +8,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.laws.Garble;
 import dev.likewise.crdt.laws.Property;
+import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.proto.Ack;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;

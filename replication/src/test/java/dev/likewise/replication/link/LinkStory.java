@@ -4,6 +4,7 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Report;
 import dev.likewise.replication.replica.Input;

@@ -3,6 +3,7 @@ package dev.likewise.replication.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Links.Link;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,6 +2,7 @@ package dev.likewise.replication.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.replication.link.Links.Pings;
 import org.junit.jupiter.api.Test;
 
 class PingsTest {

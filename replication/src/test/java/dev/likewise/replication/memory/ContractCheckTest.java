@@ -3,17 +3,17 @@ package dev.likewise.replication.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Commits that a driver or a replica must never make are refused whole. */
 class ContractCheckTest {
     private static final ReplicaId A = ReplicaId.of("eu", "n", "1");
-    private static final EdgeKey KEY = EdgeKey.like("post", "user");
+    private static final RegisterKey KEY = RegisterKey.like("post", "user");
 
     private final MemoryNodeStore store = MemoryNodeStore.create(2);
 
@@ -39,8 +39,8 @@ class ContractCheckTest {
 
     @Test
     void registerReplacedMustBeTheOneHeld() {
-        refused(draft().put(KEY, Register.NONE, CommitDraft.liked(A, 2)), "expected: Register[");
-        refused(draft().put(KEY, CommitDraft.liked(A, 2), Register.NONE), "expected: Register[");
+        refused(draft().put(KEY, StoredRegister.NONE, CommitDraft.liked(A, 2)), "expected: StoredRegister[");
+        refused(draft().put(KEY, CommitDraft.liked(A, 2), StoredRegister.NONE), "expected: StoredRegister[");
     }
 
     @Test
@@ -82,10 +82,11 @@ class ContractCheckTest {
     @Test
     void oneBadCommitRefusesAllOfTheCall() {
         Commit good = CommitDraft.of(store, 1).put(KEY, CommitDraft.liked(A, 1)).build();
-        Commit bad = draft().put(KEY, Register.NONE, CommitDraft.liked(A, 2)).build();
+        Commit bad =
+                draft().put(KEY, StoredRegister.NONE, CommitDraft.liked(A, 2)).build();
         int unsynced = store.unsynced();
         assertThatThrownBy(() -> store.commit(List.of(good, bad))).isInstanceOf(IllegalStateException.class);
-        assertThat(store.shard(1).registers(List.of(KEY))).containsExactly(Register.NONE);
+        assertThat(store.shard(1).registers(List.of(KEY))).containsExactly(StoredRegister.NONE);
         assertThat(store.shard(1).state()).isEqualTo(ShardState.EMPTY);
         assertThat(store.unsynced()).isEqualTo(unsynced);
     }
@@ -101,7 +102,7 @@ class ContractCheckTest {
                 .with(
                         valid.state().applied().with(A, last.position()),
                         valid.state().clock());
-        refused(new Commit(0, valid.edges(), valid.columns(), List.of(records), state), "record of");
+        refused(new Commit(0, valid.registers(), valid.columns(), List.of(records), state), "record of");
     }
 
     private void refused(CommitDraft draft, String message) {
@@ -119,7 +120,7 @@ class ContractCheckTest {
 
     private List<Object> content() {
         List<Object> content = new ArrayList<>();
-        store.shard(0).forEachRegister((key, register) -> content.add(List.of(key, register)));
+        store.shard(0).forEachRegister((key, stored) -> content.add(List.of(key, stored)));
         store.shard(0).forEachColumns((subject, columns) -> content.add(List.of(subject, columns)));
         content.add(store.shard(0).records(A, 0, 1000));
         content.add(store.shard(0).state());

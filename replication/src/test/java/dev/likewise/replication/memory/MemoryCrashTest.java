@@ -3,15 +3,16 @@ package dev.likewise.replication.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.memory.DerivedRows.TombstoneRow;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What only the store in memory can do: crash at a chosen point, fail when told, be copied. */
 class MemoryCrashTest {
     private static final ReplicaId A = ReplicaId.of("eu", "n", "1");
-    private static final EdgeKey KEY = EdgeKey.like("post", "user");
+    private static final RegisterKey KEY = RegisterKey.like("post", "user");
 
     private final ScriptedFaults faults = new ScriptedFaults();
     private MemoryNodeStore store = MemoryNodeStore.create(2, faults);
@@ -52,7 +53,7 @@ class MemoryCrashTest {
         long bytes = store.bytes();
         CommitDraft.of(store, 0)
                 .put(KEY, CommitDraft.unliked(A, 9, 2))
-                .put(EdgeKey.like("post", "other"), CommitDraft.liked(A, 9))
+                .put(RegisterKey.like("post", "other"), CommitDraft.liked(A, 9))
                 .column(KEY.subject(), A, new PnCounter(7, 7))
                 .record(A, 100)
                 .commit();
@@ -116,7 +117,7 @@ class MemoryCrashTest {
         CommitDraft.of(copy, 0).erase(KEY).commit();
         assertThat(copy.memberRows(0)).isEmpty();
         assertThat(store.memberRows(0)).hasSize(1);
-        assertThat(store.shard(0).registers(List.of(KEY))).doesNotContain(Register.NONE);
+        assertThat(store.shard(0).registers(List.of(KEY))).doesNotContain(StoredRegister.NONE);
     }
 
     @Test
@@ -133,7 +134,7 @@ class MemoryCrashTest {
 
     @Test
     void derivedRowsFollowTheRegisters() {
-        EdgeKey other = EdgeKey.like("older", "user");
+        RegisterKey other = RegisterKey.like("older", "user");
         CommitDraft.of(store, 0)
                 .put(KEY, CommitDraft.liked(A, 2))
                 .put(other, CommitDraft.liked(A, 1))

@@ -1,8 +1,8 @@
 package dev.likewise.replication.memory;
 
 import dev.likewise.crdt.laws.Seeded;
-import dev.likewise.replication.port.NodeStore;
-import dev.likewise.replication.port.NodeStoreConformance;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.NodeStoreConformance;
 
 /** The suite for all stores; a crash keeps a seeded number of the commits that were not synced. */
 class MemoryNodeStoreTest extends NodeStoreConformance {

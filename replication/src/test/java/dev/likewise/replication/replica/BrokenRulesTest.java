@@ -2,9 +2,9 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -23,37 +23,37 @@ class BrokenRulesTest {
         return Stream.of(
                 broken("a replica never takes back what it counted", "double-tap-across-a-cut", new Rules() {
                     @Override
-                    int correction(Edge old, Edge replacement, ReplicaId replica) {
+                    int correction(Register old, Register replacement, ReplicaId replica) {
                         return Math.max(0, super.correction(old, replacement, replica));
                     }
                 }),
                 broken("credits are not looked at, presence is", "unlike-before-its-like", new Rules() {
                     @Override
-                    int correction(Edge old, Edge replacement, ReplicaId replica) {
+                    int correction(Register old, Register replacement, ReplicaId replica) {
                         return (replacement.present() ? 1 : 0) - (old.present() ? 1 : 0);
                     }
                 }),
                 broken("who comes last wins", "double-tap-across-a-cut", new Rules() {
                     @Override
-                    boolean replaces(Edge heard, Edge held) {
+                    boolean replaces(Register heard, Register held) {
                         return true;
                     }
                 }),
                 broken("who comes first wins", "unlike-elsewhere", new Rules() {
                     @Override
-                    boolean replaces(Edge heard, Edge held) {
+                    boolean replaces(Register heard, Register held) {
                         return held.isNever();
                     }
                 }),
                 broken("of two at one time the one heard wins", "same-microsecond", new Rules() {
                     @Override
-                    boolean replaces(Edge heard, Edge held) {
+                    boolean replaces(Register heard, Register held) {
                         return heard.stamp().time().compareTo(held.stamp().time()) >= 0;
                     }
                 }),
                 broken("of two at one time the one held wins", "same-microsecond", new Rules() {
                     @Override
-                    boolean replaces(Edge heard, Edge held) {
+                    boolean replaces(Register heard, Register held) {
                         return heard.stamp().time().compareTo(held.stamp().time()) > 0;
                     }
                 }),
@@ -78,14 +78,14 @@ class BrokenRulesTest {
                 broken("what came ahead of its record is stored", "lane-of-a-lost-log", new Rules() {
                     @Override
                     void takeAhead(
-                            Turn turn,
-                            LaneValues beside,
+                            StepState step,
+                            CountLaneValues beside,
                             ReplicaId origin,
                             LogPosition end,
                             Map<Subject, PnCounter> columns,
                             long appliedSeq) {
                         columns.forEach((subject, column) ->
-                                turn.setColumn(subject, origin, PnCounter.merge(turn.column(subject, origin), column)));
+                                step.setColumn(subject, origin, PnCounter.merge(step.column(subject, origin), column)));
                     }
                 }),
                 broken("what came ahead of its record stays when the record is there", "count-lane", new Rules() {
@@ -96,13 +96,13 @@ class BrokenRulesTest {
                 }),
                 broken("bare tombstones are compared", "digest", new Rules() {
                     @Override
-                    boolean isCompared(Edge edge) {
-                        return !edge.isNever();
+                    boolean isCompared(Register register) {
+                        return !register.isNever();
                     }
                 }),
                 broken("what was purged is taken for missed", "digest", new Rules() {
                     @Override
-                    boolean isMissed(Edge theirs, Edge held) {
+                    boolean isMissed(Register theirs, Register held) {
                         return true;
                     }
                 }),

@@ -3,19 +3,21 @@ package dev.likewise.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.Register;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.ChunkBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,16 +112,16 @@ class DigestsTest implements TestCluster.Listener {
                 .count();
     }
 
-    private void plant(ReplicaId at, EdgeKey key, Register register) {
-        cluster.get(at).draft().put(key, register).commit();
+    private void plant(ReplicaId at, RegisterKey key, StoredRegister stored) {
+        cluster.get(at).draft().put(key, stored).commit();
     }
 
-    private void lose(ReplicaId at, EdgeKey key) {
-        plant(at, key, Register.NONE);
+    private void lose(ReplicaId at, RegisterKey key) {
+        plant(at, key, StoredRegister.NONE);
     }
 
-    private static EdgeKey key(int user) {
-        return EdgeKey.like("p" + user % 5, "u" + user);
+    private static RegisterKey key(int user) {
+        return RegisterKey.like("p" + user % 5, "u" + user);
     }
 
     private String found(ReplicaId at) {
@@ -131,11 +133,11 @@ class DigestsTest implements TestCluster.Listener {
     }
 
     /** The registers that all must have; what a repaired tombstone says of its place in a log may be later. */
-    private NavigableMap<EdgeKey, Edge> compared(ReplicaId at) {
-        NavigableMap<EdgeKey, Edge> edges = new TreeMap<>();
-        cluster.get(at).registers().forEach((key, register) -> edges.put(key, register.edge()));
-        edges.values().removeIf(edge -> !new Rules().isCompared(edge));
-        return edges;
+    private NavigableMap<RegisterKey, Register> compared(ReplicaId at) {
+        NavigableMap<RegisterKey, Register> registers = new TreeMap<>();
+        cluster.get(at).storedRegisters().forEach((key, stored) -> registers.put(key, stored.register()));
+        registers.values().removeIf(register -> !new Rules().isCompared(register));
+        return registers;
     }
 
     private void assertSame() {
@@ -166,13 +168,13 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void aRegisterThatWasLostIsFoundNamedAndBroughtBack() {
         twoWithLikes();
-        Edge before = cluster.get(B).edge(key(31));
+        Register before = cluster.get(B).register(key(31));
         lose(B, key(31));
         digest();
 
         assertThat(found(B)).contains("1 of 64 buckets").contains("1 missing or older here, taken over, of p1");
         assertThat(found(A)).contains("1 of 64 buckets").contains("nothing was missing or older here");
-        assertThat(cluster.get(B).edge(key(31))).isEqualTo(before);
+        assertThat(cluster.get(B).register(key(31))).isEqualTo(before);
         assertSame();
         assertQuietAfterwards();
     }
@@ -189,9 +191,9 @@ class DigestsTest implements TestCluster.Listener {
         }
 
         lostAtA.forEach(
-                user -> assertThat(cluster.get(A).edge(key(user)).present()).isTrue());
+                user -> assertThat(cluster.get(A).register(key(user)).present()).isTrue());
         lostAtB.forEach(
-                user -> assertThat(cluster.get(B).edge(key(user)).present()).isTrue());
+                user -> assertThat(cluster.get(B).register(key(user)).present()).isTrue());
         assertSame();
         assertQuietAfterwards();
     }
@@ -199,9 +201,9 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void registersThatAreThereTwiceAreFound() {
         twoWithLikes();
-        Register doubled = cluster.get(B).registers().get(key(30));
-        EdgeKey one = EdgeKey.like("p0", "copy-1");
-        EdgeKey other = EdgeKey.like("p0", "copy-2");
+        StoredRegister doubled = cluster.get(B).storedRegisters().get(key(30));
+        RegisterKey one = RegisterKey.like("p0", "copy-1");
+        RegisterKey other = RegisterKey.like("p0", "copy-2");
         plant(B, one, doubled);
         plant(B, other, doubled);
         digest();
@@ -218,18 +220,18 @@ class DigestsTest implements TestCluster.Listener {
     void anOlderRegisterIsReplacedAndTheCorrectionIsLogged() {
         start(A, B);
         cluster.step(A, Steps.like("p", "u"));
-        Register likedByA = cluster.get(A).registers().get(EdgeKey.like("p", "u"));
+        StoredRegister likedByA = cluster.get(A).storedRegisters().get(RegisterKey.like("p", "u"));
         cluster.cut(A, B);
         cluster.step(B, Steps.like("p", "u"));
         cluster.link(A, B);
         cluster.deliverAll();
         long end = cluster.get(A).applied(A);
-        plant(A, EdgeKey.like("p", "u"), likedByA);
+        plant(A, RegisterKey.like("p", "u"), likedByA);
         digest();
 
         assertThat(found(A)).contains("1 missing or older here, taken over, of p");
-        assertThat(cluster.get(A).edge(EdgeKey.like("p", "u")))
-                .isEqualTo(cluster.get(B).edge(EdgeKey.like("p", "u")));
+        assertThat(cluster.get(A).register(RegisterKey.like("p", "u")))
+                .isEqualTo(cluster.get(B).register(RegisterKey.like("p", "u")));
         assertThat(cluster.get(A).applied(A)).as("a correction is a record").isEqualTo(end + 1);
         assertThat(cluster.get(A).column("p", A).net())
                 .as("as far from its credits as before, which an audit finds")
@@ -239,19 +241,20 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void anotherContentUnderTheSameStampIsReportedAndLeft() {
         twoWithLikes();
-        Edge right = cluster.get(B).edge(key(33));
-        Edge flipped = new Edge(right.stamp(), false, Credits.NONE);
-        plant(B, key(33), Register.of(flipped, 1));
-        Edge credited = new Edge(right.stamp(), true, right.credits().plus(A, 1).plus(B, -1));
-        plant(A, key(33), Register.of(credited, 1));
+        Register right = cluster.get(B).register(key(33));
+        Register flipped = new Register(right.stamp(), false, Credits.NONE);
+        plant(B, key(33), StoredRegister.of(flipped, 1));
+        Register credited =
+                new Register(right.stamp(), true, right.credits().plus(A, 1).plus(B, -1));
+        plant(A, key(33), StoredRegister.of(credited, 1));
         digest();
 
         for (ReplicaId at : List.of(A, B)) {
             assertThat(found(at)).contains("nothing was missing or older here");
         }
         assertThat(found(B)).contains("1 differ under the same stamp, which nothing can repair, of p3");
-        assertThat(cluster.get(B).edge(key(33))).isEqualTo(flipped);
-        assertThat(cluster.get(A).edge(key(33))).isEqualTo(credited);
+        assertThat(cluster.get(B).register(key(33))).isEqualTo(flipped);
+        assertThat(cluster.get(A).register(key(33))).isEqualTo(credited);
         faults.clear();
         digest();
         assertThat(found(B)).as("as long as it is so").contains(", of p3");
@@ -260,9 +263,10 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void creditsAloneMakeADifference() {
         twoWithLikes();
-        Edge right = cluster.get(B).edge(key(35));
-        Edge moved = new Edge(right.stamp(), true, right.credits().plus(A, 1).plus(B, -1));
-        plant(B, key(35), Register.of(moved, 1));
+        Register right = cluster.get(B).register(key(35));
+        Register moved =
+                new Register(right.stamp(), true, right.credits().plus(A, 1).plus(B, -1));
+        plant(B, key(35), StoredRegister.of(moved, 1));
         digest();
 
         assertThat(found(A)).contains(", of p0");
@@ -274,17 +278,19 @@ class DigestsTest implements TestCluster.Listener {
         start(A, B);
         cluster.step(A, Steps.like("p", "u"));
         cluster.deliverAll();
-        Register liked = cluster.get(B).registers().get(EdgeKey.like("p", "u"));
+        StoredRegister liked = cluster.get(B).storedRegisters().get(RegisterKey.like("p", "u"));
         cluster.step(A, Steps.unlike("p", "u"));
         cluster.deliverAll();
-        plant(B, EdgeKey.like("p", "u"), liked);
+        plant(B, RegisterKey.like("p", "u"), liked);
         cluster.step(A, Steps.like("p", "other"));
         cluster.deliverAll();
         digest();
 
         assertThat(found(B)).contains("1 missing or older here, taken over, of p");
-        assertThat(cluster.get(A).edge(EdgeKey.like("p", "u")).present()).isFalse();
-        assertThat(cluster.get(B).edge(EdgeKey.like("p", "u")).present()).isFalse();
+        assertThat(cluster.get(A).register(RegisterKey.like("p", "u")).present())
+                .isFalse();
+        assertThat(cluster.get(B).register(RegisterKey.like("p", "u")).present())
+                .isFalse();
     }
 
     @Test
@@ -292,43 +298,44 @@ class DigestsTest implements TestCluster.Listener {
         twoWithLikes();
         cluster.step(A, Steps.unlike("p1", "nobody"));
         cluster.deliverAll();
-        lose(B, EdgeKey.like("p1", "nobody"));
+        lose(B, RegisterKey.like("p1", "nobody"));
         digest();
         assertThat(faults).isEmpty();
 
         // Where something else in its bucket differs, it comes along.
-        EdgeKey neighbour = neighbourOf(EdgeKey.like("p1", "nobody"));
-        plant(A, neighbour, Register.of(edge(A), 0));
+        RegisterKey neighbour = neighbourOf(RegisterKey.like("p1", "nobody"));
+        plant(A, neighbour, StoredRegister.of(register(A), 0));
         digest();
         assertThat(found(B)).contains("1 missing or older here, taken over, of p1");
-        assertThat(cluster.get(B).edge(EdgeKey.like("p1", "nobody")).isNever()).isTrue();
+        assertThat(cluster.get(B).register(RegisterKey.like("p1", "nobody")).isNever())
+                .isTrue();
     }
 
-    private static EdgeKey neighbourOf(EdgeKey key) {
+    private static RegisterKey neighbourOf(RegisterKey key) {
         for (int i = 0; ; i++) {
-            EdgeKey other = EdgeKey.like("p1", "neighbour" + i);
-            if (Buckets.of(other) == Buckets.of(key)) {
+            RegisterKey other = RegisterKey.like("p1", "neighbour" + i);
+            if (DigestScan.bucketOf(other) == DigestScan.bucketOf(key)) {
                 return other;
             }
         }
     }
 
-    private static Edge edge(ReplicaId by) {
-        return new Edge(new Stamp(HybridTimestamp.ofMicros(TestCluster.START_MICROS), by), true, Credits.of(by, 1));
+    private static Register register(ReplicaId by) {
+        return new Register(new Stamp(HybridTimestamp.ofMicros(TestCluster.START_MICROS), by), true, Credits.of(by, 1));
     }
 
     @Test
     void fewPostsAreNamedAndAllIsCounted() {
         twoWithLikes();
-        EdgeKey first = EdgeKey.like("stray", "who");
-        List<EdgeKey> strays = new ArrayList<>();
+        RegisterKey first = RegisterKey.like("stray", "who");
+        List<RegisterKey> strays = new ArrayList<>();
         for (int i = 0; strays.size() < 15; i++) {
-            EdgeKey stray = EdgeKey.like("stray" + i, "who");
-            if (Buckets.of(stray) == Buckets.of(first)) {
+            RegisterKey stray = RegisterKey.like("stray" + i, "who");
+            if (DigestScan.bucketOf(stray) == DigestScan.bucketOf(first)) {
                 strays.add(stray);
             }
         }
-        strays.forEach(stray -> plant(A, stray, Register.of(edge(A), 0)));
+        strays.forEach(stray -> plant(A, stray, StoredRegister.of(register(A), 0)));
         digest();
 
         String found = found(B);
@@ -343,8 +350,11 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void nobodyIsNamedNeitherWhoLikesNorWhoHasSettings() {
         twoWithLikes();
-        plant(A, EdgeKey.like("p1", "liker-7"), Register.of(edge(A), 0));
-        plant(A, new EdgeKey(new Subject(Relation.HIDES_COUNTS, "shy-7"), Relation.FLAG), Register.of(edge(A), 0));
+        plant(A, RegisterKey.like("p1", "liker-7"), StoredRegister.of(register(A), 0));
+        plant(
+                A,
+                new RegisterKey(new Subject(Relation.HIDES_COUNTS, "shy-7"), Relation.FLAG),
+                StoredRegister.of(register(A), 0));
         digest();
 
         assertThat(found(B)).contains(" missing or older here, taken over").doesNotContain("liker-7", "shy-7");
@@ -412,7 +422,7 @@ class DigestsTest implements TestCluster.Listener {
         digest();
         digest();
 
-        assertThat(cluster.get(B).edge(key(31)).present()).isTrue();
+        assertThat(cluster.get(B).register(key(31)).present()).isTrue();
         assertQuietAfterwards();
     }
 
@@ -446,7 +456,7 @@ class DigestsTest implements TestCluster.Listener {
         faults.clear();
         digest();
         digest();
-        assertThat(cluster.get(B).edge(key(31)).present()).isTrue();
+        assertThat(cluster.get(B).register(key(31)).present()).isTrue();
     }
 
     @Test
@@ -454,7 +464,7 @@ class DigestsTest implements TestCluster.Listener {
         twoWithLikes();
         lose(B, key(31));
         dropRows();
-        int bucket = Buckets.of(key(31));
+        int bucket = DigestScan.bucketOf(key(31));
         Outcome garbled =
                 cluster.step(B, new Input.Received(A, new Message.DigestRows(bucket, true, true, new byte[] {1, 2, 3
                 })));
@@ -468,8 +478,8 @@ class DigestsTest implements TestCluster.Listener {
     void rowsThatNobodyAskedForAreNotTaken() {
         twoWithLikes();
         ChunkBuilder rows = new ChunkBuilder();
-        rows.edge(EdgeKey.like("p1", "forged"), edge(A));
-        int bucket = Buckets.of(EdgeKey.like("p1", "forged"));
+        rows.register(RegisterKey.like("p1", "forged"), register(A));
+        int bucket = DigestScan.bucketOf(RegisterKey.like("p1", "forged"));
         Outcome outcome =
                 cluster.step(B, new Input.Received(A, new Message.DigestRows(bucket, true, true, rows.build())));
 
@@ -482,15 +492,15 @@ class DigestsTest implements TestCluster.Listener {
         twoWithLikes();
         lose(B, key(31));
         dropRows();
-        EdgeKey forged = EdgeKey.like("p1", "forged");
-        assertThat(Buckets.of(forged)).isNotEqualTo(Buckets.of(key(31)));
+        RegisterKey forged = RegisterKey.like("p1", "forged");
+        assertThat(DigestScan.bucketOf(forged)).isNotEqualTo(DigestScan.bucketOf(key(31)));
         ChunkBuilder rows = new ChunkBuilder();
-        rows.edge(forged, edge(A));
+        rows.register(forged, register(A));
         Outcome outcome = cluster.step(
-                B, new Input.Received(A, new Message.DigestRows(Buckets.of(forged), true, true, rows.build())));
+                B, new Input.Received(A, new Message.DigestRows(DigestScan.bucketOf(forged), true, true, rows.build())));
 
         assertThat(outcome.sends()).isEmpty();
-        assertThat(cluster.get(B).edge(forged).isNever()).isTrue();
+        assertThat(cluster.get(B).register(forged).isNever()).isTrue();
     }
 
     @Test
@@ -512,15 +522,15 @@ class DigestsTest implements TestCluster.Listener {
     void nothingIsPurgedWhileSomethingIsCompared() {
         start(new PurgeSettings(0, 1, 100), new Rules(), A, B);
         someLikes();
-        EdgeKey gone = EdgeKey.like("p1", "nobody");
+        RegisterKey gone = RegisterKey.like("p1", "nobody");
         assertThat(asked().frame().hasDigest()).isTrue();
         cluster.step(A, Steps.unlike("p1", "nobody"));
         cluster.step(B, Steps.records(A, Steps.log(cluster.get(A), A)));
         cluster.pass(4_000);
-        assertThat(cluster.get(A).edge(gone).isTombstone()).isTrue();
+        assertThat(cluster.get(A).register(gone).isTombstone()).isTrue();
         passAndDeliver(GIVE_UP_MILLIS + 2_000);
 
-        assertThat(cluster.get(A).edge(gone).isNever()).isTrue();
+        assertThat(cluster.get(A).register(gone).isNever()).isTrue();
     }
 
     /** Lets time pass until a asks b to compare, and takes that off the network. */
@@ -547,7 +557,7 @@ class DigestsTest implements TestCluster.Listener {
             digest();
         }
 
-        assertThat(cluster.get(C).edge(key(31)).present()).isTrue();
+        assertThat(cluster.get(C).register(key(31)).present()).isTrue();
         assertThat(faults)
                 .isNotEmpty()
                 .allSatisfy(at -> assertThat(at.fault().kind()).isEqualTo(Outcome.Fault.Kind.DIGEST_DIFFERS));
@@ -605,7 +615,7 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void whatOneOfTheOthersDoesNotHaveIsABranch() {
         leaveBehind();
-        plant(A, EdgeKey.like("p1", "branch"), Register.of(edge(C), 0));
+        plant(A, RegisterKey.like("p1", "branch"), StoredRegister.of(register(C), 0));
         passAndDeliver(DIGEST_MILLIS / 2);
 
         assertThat(faults)

@@ -1,8 +1,12 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +40,7 @@ final class ForgetfulCluster implements TestCluster.Listener {
                 retention,
                 new PurgeSettings(tapAgeMicros, 1, 2),
                 snapshots,
-                LaneSettings.STANDARD,
+                CountLaneSettings.STANDARD,
                 standard.digestMillis());
     }
 
@@ -70,8 +74,8 @@ final class ForgetfulCluster implements TestCluster.Listener {
         unlike(at, post, user);
     }
 
-    Outcome late(ReplicaId at, EdgeKey key, boolean present, long ageMillis) {
-        return cluster.step(at, new Input.Tap(key, present, HybridTimestamp.ZERO, 1_000 * ageMillis, ""));
+    Outcome late(ReplicaId at, RegisterKey key, boolean present, long ageMillis) {
+        return cluster.step(at, new Input.Tap(key, present, HybridTimestamp.ZERO, 1_000 * ageMillis));
     }
 
     /** Lets time pass and delivers until all is quiet. */
@@ -84,8 +88,8 @@ final class ForgetfulCluster implements TestCluster.Listener {
     }
 
     long tombstones(ReplicaId at) {
-        return cluster.get(at).registers().values().stream()
-                .filter(register -> register.edge().isTombstone())
+        return cluster.get(at).storedRegisters().values().stream()
+                .filter(stored -> stored.register().isTombstone())
                 .count();
     }
 

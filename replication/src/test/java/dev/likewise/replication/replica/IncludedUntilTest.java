@@ -2,11 +2,13 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.replica.Replica.Beginning;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +30,7 @@ class IncludedUntilTest {
         assertThat(replica.view().includedUntil()).isEqualTo(promised);
 
         TapResult result = step(NOON - 60 * SECOND, like()).replies().get(0).result();
-        assertThat(result.edge().stamp().time()).isGreaterThan(promised);
+        assertThat(result.register().stamp().time()).isGreaterThan(promised);
     }
 
     @Test
@@ -55,7 +57,7 @@ class IncludedUntilTest {
     }
 
     private static Input.Tap like() {
-        return new Input.Tap(EdgeKey.like("post", "user"), true, HybridTimestamp.ZERO, 0, "context");
+        return new Input.Tap(RegisterKey.like("post", "user"), true, HybridTimestamp.ZERO, 0);
     }
 
     private Replica replica() {

@@ -3,14 +3,14 @@ package dev.likewise.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.Chain;
-import dev.likewise.replication.wire.DecodedRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.replication.wire.RecordReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,9 +63,9 @@ class OwnLogTest {
     void tombstoneNamesTheRecordThatCarriesIt() {
         TestReplica a = replica("a", 1);
         a.step(Steps.at(1), Steps.like("p", "u"), Steps.like("p", "v"), Steps.unlike("p", "u"), Steps.like("p", "x"));
-        Register tombstone = a.registers().get(EdgeKey.like("p", "u"));
+        StoredRegister tombstone = a.storedRegisters().get(RegisterKey.like("p", "u"));
         assertThat(tombstone.tombstoneSeq()).isEqualTo(3);
-        assertThat(decoded(a).get(2).taps().get(0).edge()).isEqualTo(tombstone.edge());
+        assertThat(decoded(a).get(2).taps().get(0).register()).isEqualTo(tombstone.register());
     }
 
     @Test

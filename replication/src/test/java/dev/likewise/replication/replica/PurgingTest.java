@@ -6,12 +6,15 @@ import static dev.likewise.replication.replica.ForgetfulCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import dev.likewise.replication.store.StoredRegister;
 import org.junit.jupiter.api.Test;
 
 class PurgingTest {
@@ -91,11 +94,12 @@ class PurgingTest {
         TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
         alone.step(Steps.at(0), new Input.AllMet());
         for (int i = 0; i < unlikes; i++) {
-            EdgeKey key = EdgeKey.like("p", "u" + i);
+            RegisterKey key = RegisterKey.like("p", "u" + i);
             alone.draft()
                     .put(
                             key,
-                            Register.of(new Edge(new Stamp(HybridTimestamp.ofMicros(1), B), true, Credits.of(B, 1)), 1))
+                            StoredRegister.of(
+                                    new Register(new Stamp(HybridTimestamp.ofMicros(1), B), true, Credits.of(B, 1)), 1))
                     .commit();
         }
         alone.restart();
@@ -198,8 +202,9 @@ class PurgingTest {
         cluster.pass(AGE_MILLIS);
         assertThat(forgetful.tombstones(A)).isZero();
         HybridTimestamp horizon = cluster.get(A).reader().state().horizon();
-        forgetful.late(A, EdgeKey.like("p", "x"), true, 2 * AGE_MILLIS);
-        assertThat(cluster.get(A).edge(EdgeKey.like("p", "x")).stamp().time()).isGreaterThan(horizon);
+        forgetful.late(A, RegisterKey.like("p", "x"), true, 2 * AGE_MILLIS);
+        assertThat(cluster.get(A).register(RegisterKey.like("p", "x")).stamp().time())
+                .isGreaterThan(horizon);
         cluster.link(A, C);
         cluster.link(B, C);
         forgetful.settle();

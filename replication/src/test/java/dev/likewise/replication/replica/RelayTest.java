@@ -16,21 +16,22 @@ class RelayTest {
     private static final ReplicaId D = TestReplica.id("d");
     private static final long GRACE_MILLIS = 2_000;
 
-    private final Relay relay = new Relay(A, GRACE_MILLIS);
-    private final NavigableMap<ReplicaId, PeerProgress> peers = new TreeMap<>();
+    private final Peers.Relay relay = new Peers.Relay(A, GRACE_MILLIS);
+    private final NavigableMap<ReplicaId, PeerState> peers = new TreeMap<>();
     private final TestReplica replica = TestReplica.of("a");
-    private Applied applied = new Applied(VersionVector.EMPTY);
+    private VersionVector applied = VersionVector.EMPTY;
 
     private void up(ReplicaId peer, VersionVector has) {
-        PeerProgress progress = new PeerProgress(peer, A);
+        PeerState progress = new PeerState(peer, A);
         progress.up(Steps.view(has), 0);
         peers.put(peer, progress);
     }
 
     private List<String> check(long millis) {
-        Turn turn = new Turn(Steps.at(millis), replica.reader(), new ColumnCache());
-        relay.check(turn, applied, peers.values());
-        return turn.sends.stream()
+        StepState step = Steps.begin(replica, Steps.at(millis));
+        step.applied = applied;
+        relay.check(step, peers.values());
+        return step.sends.stream()
                 .map(send -> send.to().region() + " " + ((Message.Pull) send.message()).afterSeq())
                 .toList();
     }
@@ -57,7 +58,7 @@ class RelayTest {
         up(B, Steps.has(C, 3));
         check(0);
         check(GRACE_MILLIS);
-        applied = new Applied(Steps.has(C, 1));
+        applied = Steps.has(C, 1);
         relay.delivered(C, B, GRACE_MILLIS + 10);
         assertThat(check(GRACE_MILLIS + 10)).containsExactly("b 1");
     }
@@ -75,9 +76,9 @@ class RelayTest {
     void whatIsThereAlreadyIsNotPulled() {
         up(B, Steps.has(C, 3));
         check(0);
-        applied = new Applied(Steps.has(C, 3));
+        applied = Steps.has(C, 3);
         assertThat(check(10 * GRACE_MILLIS)).isEmpty();
-        applied = new Applied(VersionVector.EMPTY);
+        applied = VersionVector.EMPTY;
         assertThat(check(10 * GRACE_MILLIS + 1))
                 .as("the grace time begins anew")
                 .isEmpty();

@@ -3,16 +3,17 @@ package dev.likewise.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.laws.Garble;
 import dev.likewise.crdt.laws.Property;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.Chain;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 class RemoteRecordsTest {
-    private static final EdgeKey KEY = EdgeKey.like("p", "u");
+    private static final RegisterKey KEY = RegisterKey.like("p", "u");
 
     private final TestReplica a = TestReplica.of("a");
     private final TestReplica b = TestReplica.of("b");
@@ -47,7 +48,7 @@ class RemoteRecordsTest {
             c.step(Steps.at(9), Steps.records(a.id, log.subList(0, cut)));
             assertThat(c.applied(a.id)).isEqualTo(cut);
             c.step(Steps.at(9), Steps.records(a.id, log.subList(cut, log.size())));
-            assertThat(c.registers()).isEqualTo(a.registers());
+            assertThat(c.storedRegisters()).isEqualTo(a.storedRegisters());
             assertThat(c.columns("p")).isEqualTo(a.columns("p"));
         }
     }
@@ -92,7 +93,7 @@ class RemoteRecordsTest {
         assertThat(b.applied(a.id)).isEqualTo(2);
         assertThat(outcome.faults()).extracting(Outcome.Fault::kind).containsExactly(Outcome.Fault.Kind.CHAIN_BROKEN);
         hear(log);
-        assertThat(b.registers()).isEqualTo(a.registers());
+        assertThat(b.storedRegisters()).isEqualTo(a.storedRegisters());
     }
 
     private static StoredRecord garbled(StoredRecord sound) {
@@ -174,7 +175,7 @@ class RemoteRecordsTest {
         TestReplica c = TestReplica.of("c");
         b.step(Steps.at(6), Steps.records(c.id, log));
         assertThat(b.applied(a.id)).isEqualTo(4);
-        assertThat(b.edge(KEY).present()).isTrue();
+        assertThat(b.register(KEY).present()).isTrue();
         assertThat(b.columns("p").column(a.id)).isEqualTo(PnCounter.ZERO);
     }
 
@@ -202,7 +203,7 @@ class RemoteRecordsTest {
     @Test
     void clockThatIsWrongItselfFollowsNobody() {
         ReplicaId origin = TestReplica.id("z");
-        Edge last = new Edge(
+        Register last = new Register(
                 new Stamp(HybridTimestamp.ofMicros(HybridTimestamp.MAX_MICROS), origin), true, Credits.of(origin, 1));
         StoredRecord record = Steps.first(origin, KEY, last, new PnCounter(1, 0));
         Outcome outcome = b.step(new Now(Long.MAX_VALUE, 0), Steps.records(origin, List.of(record)));

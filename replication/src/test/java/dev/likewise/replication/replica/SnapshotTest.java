@@ -5,17 +5,18 @@ import static dev.likewise.replication.replica.ForgetfulCluster.B;
 import static dev.likewise.replication.replica.ForgetfulCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.replication.wire.StageNotes;
 import java.util.List;
@@ -168,7 +169,7 @@ class SnapshotTest {
         }
         StoredRecord record = Steps.log(other, other.id).get(0);
         NavigableMap<Subject, PnCounter> columns = new TreeMap<>(Map.of(Subject.post("p"), new PnCounter(1, 0)));
-        cluster.step(C, new Input.Received(other.id, new Message.Lane(record.position(), columns)));
+        cluster.step(C, new Input.Received(other.id, new Message.CountLane(record.position(), columns)));
         Outcome merging = cluster.step(C, Steps.records(other.id, List.of(record)));
 
         assertThat(merging.view().pending()).isTrue();
@@ -243,7 +244,7 @@ class SnapshotTest {
         cluster.pass(20_000);
         forgetful.settle();
         assertThat(cluster.get(C).reader().staged()).isEmpty();
-        assertThat(cluster.get(C).edges()).isEqualTo(cluster.get(B).edges());
+        assertThat(cluster.get(C).registers()).isEqualTo(cluster.get(B).registers());
     }
 
     @Test
@@ -331,7 +332,7 @@ class SnapshotTest {
         cluster.link(A, d);
         forgetful.settle();
         assertThat(newcomer.view().pending()).isFalse();
-        assertThat(newcomer.edges()).isEqualTo(cluster.get(A).edges());
+        assertThat(newcomer.registers()).isEqualTo(cluster.get(A).registers());
         forgetful.like(d, "p", "new");
         cluster.link(A, C);
         cluster.link(B, C);
@@ -355,7 +356,8 @@ class SnapshotTest {
         cluster.link(B, d);
         forgetful.settle();
         assertThat(cluster.get(A).view().pending()).isFalse();
-        assertThat(cluster.get(A).edge(EdgeKey.like("p", "x")).present()).isTrue();
+        assertThat(cluster.get(A).register(RegisterKey.like("p", "x")).present())
+                .isTrue();
     }
 
     @Test

@@ -1,16 +1,16 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +24,22 @@ final class Steps {
         return new Now(TestCluster.START_MICROS + 1_000 * millis, millis);
     }
 
+    /** The working memory of a step that nothing has happened in. */
+    static StepState begin(TestReplica replica, Now now) {
+        return new StepState(
+                now, replica.reader().state(), MemberTable.EMPTY, replica.reader(), new StepState.ColumnCache());
+    }
+
     static Input.Tap like(String post, String user) {
-        return tap(EdgeKey.like(post, user), true, 0);
+        return tap(RegisterKey.like(post, user), true, 0);
     }
 
     static Input.Tap unlike(String post, String user) {
-        return tap(EdgeKey.like(post, user), false, 0);
+        return tap(RegisterKey.like(post, user), false, 0);
     }
 
-    static Input.Tap tap(EdgeKey key, boolean present, long ageMicros) {
-        return new Input.Tap(key, present, HybridTimestamp.ZERO, ageMicros, "");
+    static Input.Tap tap(RegisterKey key, boolean present, long ageMicros) {
+        return new Input.Tap(key, present, HybridTimestamp.ZERO, ageMicros);
     }
 
     /** Records of one origin, as they come from a peer. */
@@ -46,11 +52,11 @@ final class Steps {
         return replica.reader().records(origin, 0, Integer.MAX_VALUE);
     }
 
-    /** A record of one edge, the first of its origin's log. */
-    static StoredRecord first(ReplicaId origin, EdgeKey key, Edge edge, PnCounter column) {
+    /** A record of one register, the first of its origin's log. */
+    static StoredRecord first(ReplicaId origin, RegisterKey key, Register register, PnCounter column) {
         RecordBuilder builder = new RecordBuilder(origin);
-        builder.tap(key, edge, true);
-        return builder.seal(1, 0, edge.stamp().time(), Map.<Subject, PnCounter>of(key.subject(), column));
+        builder.tap(key, register, true);
+        return builder.seal(1, 0, register.stamp().time(), Map.<Subject, PnCounter>of(key.subject(), column));
     }
 
     static VersionVector has(ReplicaId origin, long seq) {

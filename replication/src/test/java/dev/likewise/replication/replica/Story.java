@@ -1,19 +1,20 @@
 package dev.likewise.replication.replica;
 
 import com.google.protobuf.ByteString;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.Register;
 import dev.likewise.replication.proto.Digest;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Lane;
 import dev.likewise.replication.proto.Records;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ final class Story implements TestCluster.Listener {
         commands.put("restore", this::restore);
         commands.put("clock", words -> cluster.offsetClock(words.replica(1), 1_000 * words.number(2)));
         commands.put("counts", this::counts);
-        commands.put("edge", this::edge);
+        commands.put("edge", this::register);
         commands.put("vectors", words -> vectors());
         commands.put("forge", this::forge);
         commands.put("retire", this::retire);
@@ -63,7 +64,7 @@ final class Story implements TestCluster.Listener {
                 "damage",
                 words -> cluster.get(words.replica(1))
                         .draft()
-                        .put(EdgeKey.like(words.get(2), words.get(3)), Register.NONE)
+                        .put(RegisterKey.like(words.get(2), words.get(3)), StoredRegister.NONE)
                         .commit());
     }
 
@@ -125,7 +126,7 @@ final class Story implements TestCluster.Listener {
     }
 
     private void tap(Words words, boolean present) {
-        EdgeKey key = EdgeKey.like(words.get(2), words.get(3));
+        RegisterKey key = RegisterKey.like(words.get(2), words.get(3));
         long session = words.option("session", -1);
         Input.Tap tap = new Input.Tap(
                 key,
@@ -133,14 +134,13 @@ final class Story implements TestCluster.Listener {
                 session < 0
                         ? HybridTimestamp.ZERO
                         : HybridTimestamp.ofMicros(TestCluster.START_MICROS + 1_000 * session),
-                1_000 * words.option("age", 0),
-                "");
+                1_000 * words.option("age", 0));
         TapResult result = cluster.step(words.replica(1), tap).replies().get(0).result();
         String kind = result.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         // The answer comes before what was sent because of it.
         said.add(
                 0,
-                kind + ", " + describe(result.edge()) + ", count "
+                kind + ", " + describe(result.register()) + ", count "
                         + result.columns().count());
     }
 
@@ -196,9 +196,9 @@ final class Story implements TestCluster.Listener {
                 .append(column.negative()));
     }
 
-    private void edge(Words words) {
-        EdgeKey key = EdgeKey.like(words.get(1), words.get(2));
-        cluster.all().forEach(replica -> said.add(replica.id.region() + ": " + describe(replica.edge(key))));
+    private void register(Words words) {
+        RegisterKey key = RegisterKey.like(words.get(1), words.get(2));
+        cluster.all().forEach(replica -> said.add(replica.id.region() + ": " + describe(replica.register(key))));
     }
 
     private void vectors() {
@@ -309,15 +309,15 @@ final class Story implements TestCluster.Listener {
         return text.toString();
     }
 
-    private static String describe(Edge edge) {
-        if (edge.isNever()) {
+    private static String describe(Register register) {
+        if (register.isNever()) {
             return "never";
         }
-        StringBuilder text = new StringBuilder(edge.present() ? "liked" : "not liked");
-        text.append(" by ").append(edge.stamp().replica().region()).append(" at ");
-        text.append((edge.stamp().time().micros() - TestCluster.START_MICROS) / 1_000)
+        StringBuilder text = new StringBuilder(register.present() ? "liked" : "not liked");
+        text.append(" by ").append(register.stamp().replica().region()).append(" at ");
+        text.append((register.stamp().time().micros() - TestCluster.START_MICROS) / 1_000)
                 .append(" ms {");
-        edge.credits()
+        register.credits()
                 .forEach((replica, amount) -> text.append(text.charAt(text.length() - 1) == '{' ? "" : " ")
                         .append(replica.region())
                         .append(amount > 0 ? ":+" : ":")

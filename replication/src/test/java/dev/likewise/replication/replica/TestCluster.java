@@ -2,12 +2,12 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.port.Register;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,13 +206,15 @@ final class TestCluster {
     /** What must hold when all have heard all: equal registers, vectors and columns, count = members, the audit law. */
     void assertAgreement() {
         TestReplica first = replicas.firstEntry().getValue();
-        NavigableMap<EdgeKey, Register> registers = first.registers();
+        NavigableMap<RegisterKey, StoredRegister> registers = first.storedRegisters();
         for (TestReplica replica : replicas.values()) {
             replica.audit();
             assertThat(replica.ahead())
                     .as("what is ahead of its records at %s", replica.id)
                     .isEmpty();
-            assertThat(replica.registers()).as("registers of %s", replica.id).isEqualTo(registers);
+            assertThat(replica.storedRegisters())
+                    .as("registers of %s", replica.id)
+                    .isEqualTo(registers);
             assertThat(replica.reader().state().applied())
                     .isEqualTo(first.reader().state().applied());
             replica.reader()
@@ -220,7 +222,7 @@ final class TestCluster {
                             .as("count of %s at %s", subject, replica.id)
                             .isEqualTo(registers.entrySet().stream()
                                     .filter(entry -> entry.getKey().subject().equals(subject))
-                                    .filter(entry -> entry.getValue().edge().present())
+                                    .filter(entry -> entry.getValue().register().present())
                                     .count()));
         }
     }

@@ -2,17 +2,18 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.CommitDraft;
-import dev.likewise.replication.port.MemberRow;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.replica.Replica.Beginning;
+import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -152,8 +153,8 @@ final class TestReplica {
         return store.shard(0);
     }
 
-    Edge edge(EdgeKey key) {
-        return reader().registers(List.of(key)).get(0).edge();
+    Register register(RegisterKey key) {
+        return reader().registers(List.of(key)).get(0).register();
     }
 
     /** The columns that are shown beside the stored ones, by subject. */
@@ -170,24 +171,24 @@ final class TestReplica {
         return reader().columns(Subject.post(post));
     }
 
-    NavigableMap<EdgeKey, Register> registers() {
-        NavigableMap<EdgeKey, Register> registers = new TreeMap<>();
+    NavigableMap<RegisterKey, StoredRegister> storedRegisters() {
+        NavigableMap<RegisterKey, StoredRegister> registers = new TreeMap<>();
         reader().forEachRegister(registers::put);
         return registers;
     }
 
     /** The registers without where their tombstones came from, which a snapshot tells less exactly. */
-    NavigableMap<EdgeKey, Edge> edges() {
-        NavigableMap<EdgeKey, Edge> edges = new TreeMap<>();
-        reader().forEachRegister((key, register) -> edges.put(key, register.edge()));
-        return edges;
+    NavigableMap<RegisterKey, Register> registers() {
+        NavigableMap<RegisterKey, Register> registers = new TreeMap<>();
+        reader().forEachRegister((key, stored) -> registers.put(key, stored.register()));
+        return registers;
     }
 
     /** The audit law: the own column of each subject is the sum of the own credits over its registers. */
     void audit() {
         NavigableMap<Subject, Long> credits = new TreeMap<>();
-        reader().forEachRegister((key, register) ->
-                credits.merge(key.subject(), (long) register.edge().credits().of(id), Long::sum));
+        reader().forEachRegister((key, stored) ->
+                credits.merge(key.subject(), (long) stored.register().credits().of(id), Long::sum));
         NavigableMap<Subject, Long> columns = new TreeMap<>();
         reader().forEachColumns((subject, vector) ->
                 columns.put(subject, vector.column(id).net()));

@@ -5,28 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.expect.ExpectedText;
-import dev.likewise.replication.port.ForkTips;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
 import dev.likewise.replication.proto.Report;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ class GoldenWireTest {
     private static final ReplicaId A = ReplicaId.of("eu", "eu-1", "k3");
     private static final ReplicaId B = ReplicaId.of("us", "us-1", "x9");
     private static final long MICROS = 1_800_000_000_000_000L;
-    private static final EdgeKey KEY = EdgeKey.like("post", "user");
+    private static final RegisterKey KEY = RegisterKey.like("post", "user");
     private static final ExpectedText RECORDS = ExpectedText.of("golden/records.txt");
     private static final ExpectedText FRAMES = ExpectedText.of("golden/frames.txt");
 
@@ -112,27 +113,27 @@ class GoldenWireTest {
     private static Map<String, StoredRecord> records() {
         Map<String, StoredRecord> records = new LinkedHashMap<>();
         RecordBuilder like = new RecordBuilder(A);
-        like.tap(KEY, edge(0, true, Credits.of(A, 1)), true);
+        like.tap(KEY, register(0, true, Credits.of(A, 1)), true);
         records.put("one like", like.seal(1, 0, time(0), columns(KEY.subject(), 1, 0)));
 
         RecordBuilder refresh = new RecordBuilder(A);
-        refresh.tap(KEY, edge(1, true, Credits.of(A, 1)), false);
-        refresh.tap(KEY, edge(2, false, Credits.NONE), true);
+        refresh.tap(KEY, register(1, true, Credits.of(A, 1)), false);
+        refresh.tap(KEY, register(2, false, Credits.NONE), true);
         records.put("a refresh, then an unlike", refresh.seal(2, 7, time(2), columns(KEY.subject(), 1, 1)));
 
         RecordBuilder credited = new RecordBuilder(A);
-        credited.tap(KEY, edge(3, false, Credits.of(B, 1).plus(A, -1)), true);
-        credited.tap(EdgeKey.like("päöst 👍", "ユーザー"), edge(-5, true, Credits.of(A, 1)), true);
-        credited.tap(new EdgeKey(new Subject(7, "post"), "user"), edge(4, true, Credits.of(A, 1)), true);
-        credited.correction(new EdgeKey(new Subject(255, "other"), "u2"), -65);
+        credited.tap(KEY, register(3, false, Credits.of(B, 1).plus(A, -1)), true);
+        credited.tap(RegisterKey.like("päöst 👍", "ユーザー"), register(-5, true, Credits.of(A, 1)), true);
+        credited.tap(new RegisterKey(new Subject(7, "post"), "user"), register(4, true, Credits.of(A, 1)), true);
+        credited.correction(new RegisterKey(new Subject(255, "other"), "u2"), -65);
         records.put(
                 "credits, other alphabets and relations, a correction",
                 credited.seal(3, -1, time(4), columns(new Subject(255, "other"), 300, 70_000)));
         return records;
     }
 
-    private static Edge edge(long after, boolean present, Credits credits) {
-        return new Edge(new Stamp(time(after), A), present, credits);
+    private static Register register(long after, boolean present, Credits credits) {
+        return new Register(new Stamp(time(after), A), present, credits);
     }
 
     private static HybridTimestamp time(long after) {
@@ -148,10 +149,10 @@ class GoldenWireTest {
         read.taps()
                 .forEach(tap -> text.append("  tap ")
                         .append(describe(tap.key()))
-                        .append(tap.edge().present() ? " liked " : " not liked ")
-                        .append(tap.edge().stamp())
+                        .append(tap.register().present() ? " liked " : " not liked ")
+                        .append(tap.register().stamp())
                         .append(' ')
-                        .append(tap.edge().credits())
+                        .append(tap.register().credits())
                         .append(tap.changed() ? "\n" : " refresh\n"));
         read.columns()
                 .forEach((subject, column) -> text.append("  column ")
@@ -164,7 +165,7 @@ class GoldenWireTest {
         return text.toString();
     }
 
-    private static String describe(EdgeKey key) {
+    private static String describe(RegisterKey key) {
         return key.subject().relation() + ":" + key.subject().id() + "/" + key.member();
     }
 
@@ -180,9 +181,11 @@ class GoldenWireTest {
     private static byte[] chunk() {
         ChunkBuilder chunk = new ChunkBuilder();
         chunk.columns(KEY.subject(), PnVector.EMPTY.with(A, new PnCounter(2, 1)).with(B, new PnCounter(1, 0)));
-        chunk.edge(KEY, edge(3, true, Credits.of(A, 1)));
-        chunk.edge(EdgeKey.like("p2", "u2"), edge(1, false, Credits.of(A, 1).plus(B, -1)));
-        chunk.edge(EdgeKey.like("p2", "u3"), edge(2, false, Credits.NONE));
+        chunk.register(KEY, register(3, true, Credits.of(A, 1)));
+        chunk.register(
+                RegisterKey.like("p2", "u2"),
+                register(1, false, Credits.of(A, 1).plus(B, -1)));
+        chunk.register(RegisterKey.like("p2", "u3"), register(2, false, Credits.NONE));
         return chunk.build();
     }
 
@@ -227,7 +230,7 @@ class GoldenWireTest {
         NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
         columns.put(Subject.post("p1"), new PnCounter(3, 1));
         columns.put(new Subject(2, "p1"), new PnCounter(1, 0));
-        frames.put("lane", Frames.of(5, new Message.Lane(new LogPosition(9, -3), columns)));
+        frames.put("lane", Frames.of(5, new Message.CountLane(new LogPosition(9, -3), columns)));
         frames.put(
                 "digest", Frames.of(6, new Message.Digest(applied, List.of(ByteString.copyFromUtf8("a strong hash")))));
         frames.put("digest rows", Frames.of(6, new Message.DigestRows(63, true, true, chunk())));

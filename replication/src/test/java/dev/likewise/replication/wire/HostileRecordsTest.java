@@ -9,8 +9,9 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.laws.Garble;
 import dev.likewise.crdt.laws.Property;
 import dev.likewise.crdt.laws.Seeded;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,10 +153,10 @@ class HostileRecordsTest {
         return like().setEdgeMicros(0, Long.MAX_VALUE).addEdgeMembers("v").addEdgeMicros(1);
     }
 
-    private static LogRecord.Builder credited(int explicit, int edge, int amount) {
+    private static LogRecord.Builder credited(int explicit, int register, int amount) {
         return like().addReplicas("b/n/1")
                 .addEdgeFlags(explicit * RecordBuilder.EXPLICIT_CREDITS)
-                .addCreditEdges(edge)
+                .addCreditEdges(register)
                 .addCreditReplicas(0)
                 .addCreditAmounts(amount);
     }

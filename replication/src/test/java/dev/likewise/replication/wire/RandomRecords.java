@@ -1,15 +1,16 @@
 package dev.likewise.replication.wire;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.laws.Seeded;
 import dev.likewise.crdt.laws.Values;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -24,10 +25,10 @@ final class RandomRecords {
 
     static Sample draw(Seeded random) {
         ReplicaId origin = random.pick(Values.REPLICAS);
-        List<EdgeKey> keys = Values.EDGE_KEY.list(1, random.coin() ? 3 : 40).draw(random);
+        List<RegisterKey> keys = Values.EDGE_KEY.list(1, random.coin() ? 3 : 40).draw(random);
         List<DecodedRecord.Tap> taps = new ArrayList<>();
         for (int n = random.below(30); n > 0; n--) {
-            taps.add(new DecodedRecord.Tap(random.pick(keys), edge(origin, random), random.coin()));
+            taps.add(new DecodedRecord.Tap(random.pick(keys), register(origin, random), random.coin()));
         }
         List<DecodedRecord.Correction> corrections = new ArrayList<>();
         for (int n = random.below(10); n > 0; n--) {
@@ -48,16 +49,16 @@ final class RandomRecords {
 
     static RecordBuilder builder(ReplicaId origin, DecodedRecord content) {
         RecordBuilder builder = new RecordBuilder(origin);
-        content.taps().forEach(tap -> builder.tap(tap.key(), tap.edge(), tap.changed()));
+        content.taps().forEach(tap -> builder.tap(tap.key(), tap.register(), tap.changed()));
         content.corrections().forEach(correction -> builder.correction(correction.key(), correction.delta()));
         return builder;
     }
 
-    private static Edge edge(ReplicaId origin, Seeded random) {
-        Edge any = Values.EDGE.draw(random);
+    private static Register register(ReplicaId origin, Seeded random) {
+        Register any = Values.EDGE.draw(random);
         HybridTimestamp time = Values.TIME.draw(random);
         boolean repeated = any.present() && random.coin();
         HybridTimestamp since = repeated ? new HybridTimestamp(time.packed() >>> 1) : time;
-        return new Edge(new Stamp(time, origin), any.present(), any.credits(), since);
+        return new Register(new Stamp(time, origin), any.present(), any.credits(), since);
     }
 }

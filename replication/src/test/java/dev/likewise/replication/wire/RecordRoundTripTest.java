@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.UnknownFieldSet;
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.laws.Property;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.LogRecord;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -58,27 +59,27 @@ class RecordRoundTripTest {
 
     @Test
     void severalTapsOnOneKeyStandInTheirOrder() {
-        EdgeKey key = EdgeKey.like("p", "u");
+        RegisterKey key = RegisterKey.like("p", "u");
         RecordBuilder builder = new RecordBuilder(A);
-        builder.tap(key, edge(1, true, Credits.of(A, 1)), true);
-        builder.tap(key, edge(2, true, Credits.of(A, 1)), false);
-        builder.tap(key, edge(3, false, Credits.NONE), true);
+        builder.tap(key, register(1, true, Credits.of(A, 1)), true);
+        builder.tap(key, register(2, true, Credits.of(A, 1)), false);
+        builder.tap(key, register(3, false, Credits.NONE), true);
         DecodedRecord read = RecordReader.read(builder.seal(1, 0, HybridTimestamp.ofMicros(3), Map.of()));
 
         assertThat(read.taps())
-                .extracting(tap -> tap.edge().present(), DecodedRecord.Tap::changed)
+                .extracting(tap -> tap.register().present(), DecodedRecord.Tap::changed)
                 .containsExactly(tuple(true, true), tuple(true, false), tuple(false, true));
     }
 
     @Test
     void lateTapMayBeBeforeTheOneBeforeIt() {
         RecordBuilder builder = new RecordBuilder(A);
-        builder.tap(EdgeKey.like("p", "u"), edge(HybridTimestamp.MAX_MICROS, true, Credits.of(A, 1)), true);
-        builder.tap(EdgeKey.like("p", "v"), edge(0, true, Credits.of(A, 1)), true);
+        builder.tap(RegisterKey.like("p", "u"), register(HybridTimestamp.MAX_MICROS, true, Credits.of(A, 1)), true);
+        builder.tap(RegisterKey.like("p", "v"), register(0, true, Credits.of(A, 1)), true);
         DecodedRecord read = RecordReader.read(builder.seal(1, 0, HybridTimestamp.ZERO, Map.of()));
 
         assertThat(read.taps())
-                .extracting(tap -> tap.edge().stamp().time().micros())
+                .extracting(tap -> tap.register().stamp().time().micros())
                 .containsExactly(HybridTimestamp.MAX_MICROS, 0L);
     }
 
@@ -86,7 +87,7 @@ class RecordRoundTripTest {
     void oneIdInSeveralRelationsIsSeveralSubjects() {
         RecordBuilder builder = new RecordBuilder(A);
         List<Subject> subjects = List.of(new Subject(1, "x"), new Subject(2, "x"), new Subject(255, "x"));
-        subjects.forEach(subject -> builder.correction(new EdgeKey(subject, "m"), 1));
+        subjects.forEach(subject -> builder.correction(new RegisterKey(subject, "m"), 1));
         DecodedRecord read = RecordReader.read(
                 builder.seal(1, 0, HybridTimestamp.ZERO, Map.of(subjects.get(1), new PnCounter(1, 2))));
 
@@ -128,7 +129,7 @@ class RecordRoundTripTest {
         assertThat(Arrays.copyOfRange(relayed, Long.BYTES, relayed.length)).isEqualTo(body);
     }
 
-    private static Edge edge(long micros, boolean present, Credits credits) {
-        return new Edge(new Stamp(HybridTimestamp.ofMicros(micros), A), present, credits);
+    private static Register register(long micros, boolean present, Credits credits) {
+        return new Register(new Stamp(HybridTimestamp.ofMicros(micros), A), present, credits);
     }
 }

@@ -3,15 +3,15 @@ package dev.likewise.replication.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.Credits;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.store.StoredRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -42,7 +42,7 @@ class RecordSizeTest {
         RecordBuilder builder = new RecordBuilder(A);
         Map<Subject, PnCounter> columns = new TreeMap<>();
         for (int i = 0; i < EDGES; i++) {
-            EdgeKey key = EdgeKey.like(post.apply(i), String.format(Locale.ROOT, "user-%05d", i));
+            RegisterKey key = RegisterKey.like(post.apply(i), String.format(Locale.ROOT, "user-%05d", i));
             builder.tap(key, like(MICROS + 37L * i), true);
             columns.merge(key.subject(), new PnCounter(1_000_000, 1_000), (a, b) -> a.plus(1));
         }
@@ -51,8 +51,8 @@ class RecordSizeTest {
         return (double) (frame + LENGTH_PREFIX_BYTES) / EDGES;
     }
 
-    private static Edge like(long micros) {
-        return new Edge(new Stamp(HybridTimestamp.of(micros, 1), A), true, Credits.of(A, 1));
+    private static Register like(long micros) {
+        return new Register(new Stamp(HybridTimestamp.of(micros, 1), A), true, Credits.of(A, 1));
     }
 
     @Test
@@ -64,7 +64,7 @@ class RecordSizeTest {
             Map<Subject, PnCounter> columns = new TreeMap<>();
             for (int i = 0; builder.bytes() < StoredRecord.MAX_BYTES - RecordBuilder.ROW_BYTES_MAX; i++) {
                 String id = String.format(Locale.ROOT, "%07d", i) + suffix;
-                builder.tap(EdgeKey.like(id, id), like(MICROS * (i % 2)), true);
+                builder.tap(RegisterKey.like(id, id), like(MICROS * (i % 2)), true);
                 columns.put(Subject.post(id), new PnCounter(Long.MAX_VALUE, Long.MAX_VALUE));
             }
             int estimated = builder.bytes();
@@ -87,7 +87,7 @@ class RecordSizeTest {
         }
         String id = "\ud83d\udc4d".repeat(32);
         Stamp stamp = new Stamp(new HybridTimestamp(Long.MAX_VALUE), A);
-        builder.tap(new EdgeKey(new Subject(255, id), id), new Edge(stamp, false, credits), false);
+        builder.tap(new RegisterKey(new Subject(255, id), id), new Register(stamp, false, credits), false);
 
         assertThat(builder.bytes() - before).isLessThanOrEqualTo(RecordBuilder.ROW_BYTES_MAX);
         int estimated = builder.bytes();

@@ -1,15 +1,17 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.Edge;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.replica.Replica.Beginning;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.store.ShardReader;
 import java.util.Map;
 import java.util.stream.LongStream;
 
@@ -18,10 +20,10 @@ import java.util.stream.LongStream;
  * it, and in the simulator's module as production has no switches for it.
  */
 public enum BrokenRule {
-    /** Counts the own taps only and takes nothing back when another's edge wins: a plain PN counter beside a set. */
+    /** Counts the own taps only and takes nothing back when another's register wins: a plain PN counter beside a set. */
     NO_CORRECTION(new Rules() {
         @Override
-        int correction(Edge old, Edge replacement, ReplicaId replica) {
+        int correction(Register old, Register replacement, ReplicaId replica) {
             boolean own = replacement.stamp().replica().equals(replica);
             return own ? super.correction(old, replacement, replica) : 0;
         }
@@ -65,19 +67,19 @@ public enum BrokenRule {
     }),
     OLDER_EDGE_REPLACES(new Rules() {
         @Override
-        boolean replaces(Edge heard, Edge held) {
+        boolean replaces(Register heard, Register held) {
             return held.isNever() || !heard.stamp().isAfter(held.stamp());
         }
     }),
     EVERY_EDGE_REPLACES(new Rules() {
         @Override
-        boolean replaces(Edge heard, Edge held) {
+        boolean replaces(Register heard, Register held) {
             return true;
         }
     }),
     NO_EDGE_REPLACES(new Rules() {
         @Override
-        boolean replaces(Edge heard, Edge held) {
+        boolean replaces(Register heard, Register held) {
             return held.isNever();
         }
     }),
@@ -101,7 +103,7 @@ public enum BrokenRule {
     }),
     PURGE_WITH_CREDITS(new Rules() {
         @Override
-        boolean isForgettable(Edge tombstone) {
+        boolean isForgettable(Register tombstone) {
             return true;
         }
     }),
@@ -113,7 +115,7 @@ public enum BrokenRule {
     }),
     PURGE_YOUNG(new Rules() {
         @Override
-        boolean isPastLateTaps(Edge tombstone, HybridTimestamp clock, PurgeSettings settings) {
+        boolean isPastLateTaps(Register tombstone, HybridTimestamp clock, PurgeSettings settings) {
             return true;
         }
     }),
@@ -187,7 +189,7 @@ public enum BrokenRule {
     }),
     DIGEST_WITH_TOMBSTONES(new Rules() {
         @Override
-        boolean isCompared(Edge edge) {
+        boolean isCompared(Register register) {
             return true;
         }
     }),
@@ -201,14 +203,14 @@ public enum BrokenRule {
     LANE_STORED(new Rules() {
         @Override
         void takeAhead(
-                Turn turn,
-                LaneValues beside,
+                StepState step,
+                CountLaneValues beside,
                 ReplicaId origin,
                 LogPosition end,
                 Map<Subject, PnCounter> columns,
                 long appliedSeq) {
             columns.forEach((subject, column) ->
-                    turn.setColumn(subject, origin, PnCounter.merge(turn.column(subject, origin), column)));
+                    step.setColumn(subject, origin, PnCounter.merge(step.column(subject, origin), column)));
         }
     }),
     /** What came ahead of its record stays when the record is there. */
@@ -239,7 +241,7 @@ public enum BrokenRule {
     /** The derived column does not follow when registers are replaced. */
     RETIRED_COLUMN_STANDS_STILL(new Rules() {
         @Override
-        int derivedCorrection(Edge old, Edge replacement, ReplicaId retired) {
+        int derivedCorrection(Register old, Register replacement, ReplicaId retired) {
             return 0;
         }
     }),

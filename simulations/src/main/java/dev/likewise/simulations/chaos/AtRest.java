@@ -103,7 +103,7 @@ final class AtRest {
     private void register(Site site, Stage.Pair pair) throws InterruptedException {
         stage.http()
                 .get(site.url() + path(pair.post()) + "/edges/" + Http.encode(pair.user()))
-                .ifPresent(said -> recorder.add(new Entry.Register(
+                .ifPresent(said -> recorder.add(new Entry.StoredRegister(
                         site.region(),
                         pair.user(),
                         pair.post(),

@@ -170,7 +170,7 @@ public final class ChaosCommand implements Callable<Integer> {
         for (Workload workload : Workload.values()) {
             out.printf("  %-11s %s%n", label(workload), workload.about());
         }
-        for (Fault.Lane lane : Fault.Lane.values()) {
+        for (Fault.CountLane lane : Fault.CountLane.values()) {
             out.printf("faults of %s%n", lane.name().toLowerCase(Locale.ROOT));
             Arrays.stream(FaultKind.values())
                     .filter(kind -> kind.lane() == lane)

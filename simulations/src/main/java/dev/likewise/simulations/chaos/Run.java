@@ -88,10 +88,10 @@ public final class Run {
 
     private List<Callable<Void>> nemeses(List<Fault> faults, Lock soundLinks, SplittableRandom random) {
         List<Callable<Void>> nemeses = new ArrayList<>();
-        for (Fault.Lane lane : Fault.Lane.values()) {
+        for (Fault.CountLane lane : Fault.CountLane.values()) {
             List<Fault> own =
                     faults.stream().filter(fault -> fault.lane() == lane).toList();
-            Lock held = lane == Fault.Lane.LINKS ? soundLinks : new ReentrantLock();
+            Lock held = lane == Fault.CountLane.LINKS ? soundLinks : new ReentrantLock();
             nemeses.add(new Nemesis(own, recorder, faultsOver, held, random.split(), progress));
         }
         return nemeses;

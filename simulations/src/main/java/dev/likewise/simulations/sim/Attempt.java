@@ -1,42 +1,39 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.replication.replica.TapResult;
-import dev.likewise.replication.replica.TapResult.Kind;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Outcome.TapResult;
 
-/** One request of one user to one node, and what became of it. */
-final class Attempt {
-    /** What is known of a request. */
+/** One tap of one user, sent to one node, and its result. */
+final class Attempt extends Input.Tap {
+    /** What the simulator knows about the tap. */
     enum State {
         PENDING,
-        /** The node has answered, whether or not the answer arrived. */
+        /** The node has answered. The answer may be lost on its way. */
         ANSWERED,
         /** The node crashed or failed before it answered. */
         UNKNOWN,
-        /** It never got to a node that took taps. */
+        /** No running node has taken the tap. */
         NOT_TAKEN
     }
 
-    final EdgeKey key;
-    final boolean present;
-    final HybridTimestamp session;
-    final long ageMicros;
+    /** The age when the user sent the tap; 0 for none. */
+    final long age;
+
     final int node;
     private final Runnable done;
     private State state = State.PENDING;
     private TapResult result;
     private long seq;
-    private boolean waited;
 
     /**
      * @param done called once when the state is no longer pending
      */
-    Attempt(EdgeKey key, boolean present, HybridTimestamp session, long ageMicros, int node, Runnable done) {
-        this.key = key;
-        this.present = present;
-        this.session = session;
-        this.ageMicros = ageMicros;
+    Attempt(RegisterKey key, boolean present, HybridTimestamp session, long age, int node, Runnable done) {
+        super(key, present, session, age);
+        this.age = age;
         this.node = node;
         this.done = done;
     }
@@ -52,7 +49,7 @@ final class Attempt {
         }
     }
 
-    /** What the replica made of it, durable or not; null if it has not come to a replica. */
+    /** The replica's result, durable or not; null if no replica has seen the tap. */
     TapResult result() {
         return result;
     }
@@ -61,25 +58,25 @@ final class Attempt {
         result = came;
     }
 
-    /** Whether a register was written for it. */
+    /** Whether the replica has written a register for the tap. */
     boolean isWritten() {
-        return result != null && (result.kind() == Kind.CHANGED || result.kind() == Kind.UNCHANGED);
+        return result != null && (result.kind() == TapResult.Kind.CHANGED || result.kind() == TapResult.Kind.UNCHANGED);
+    }
+
+    Stamp stamp() {
+        return result.register().stamp();
     }
 
     HybridTimestamp time() {
-        return result.edge().stamp().time();
+        return stamp().time();
     }
 
-    /** Whether something newer may stand when it is taken: it came late, or it has waited in the node. */
+    /** Whether the tap came late or has waited in the node, so that a newer tap may win at once. */
     boolean isLate() {
-        return ageMicros > 0 || waited;
+        return age > 0 || waitedMicros() > 0;
     }
 
-    void hasWaited() {
-        waited = true;
-    }
-
-    /** The number of the record that carries it, in the log of its node. */
+    /** The number of the tap's record in the log of its node. */
     long seq() {
         return seq;
     }
@@ -90,9 +87,10 @@ final class Attempt {
 
     @Override
     public String toString() {
-        return (present ? "like " : "unlike ") + key.subject().id() + " by " + key.member() + " at "
-                + SimNode.regionOf(node) + (ageMicros > 0 ? ", " + ageMicros / 1_000 + " ms late" : "")
-                + (session.packed() > 0 ? ", session " + Format.time(session) : "")
-                + (result == null ? "" : " -> " + result.kind() + " " + Format.edge(result.edge())) + ", " + state;
+        return (present() ? "like " : "unlike ") + key().subject().id() + " by " + key().member() + " at "
+                + SimNode.regionOf(node) + (age > 0 ? ", " + age / 1_000 + " ms late" : "")
+                + (session().packed() > 0 ? ", session " + Story.time(session()) : "")
+                + (result == null ? "" : " -> " + result.kind() + " " + Story.register(result.register())) + ", "
+                + state;
     }
 }

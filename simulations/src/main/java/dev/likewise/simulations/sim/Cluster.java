@@ -1,18 +1,18 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** A small cluster for a scenario told step by step; all laws are on all the time. */
+/** A small cluster that a scenario or a test drives step by step. All laws are on. */
 final class Cluster {
     static final String POST = "post";
 
@@ -20,7 +20,6 @@ final class Cluster {
 
     final Simulation simulation;
     final World world;
-    private final Course.Schedule schedule;
 
     Cluster(Plan plan) {
         this(plan, 1);
@@ -31,13 +30,12 @@ final class Cluster {
     }
 
     Cluster(Plan plan, Course course, Mutation mutation, long seed, boolean told) {
-        schedule = course.of(plan, mutation, new Seeded(seed), told);
-        simulation = schedule.simulation();
-        world = schedule.world();
+        simulation = course.of(plan, mutation, new Seeded(seed), told);
+        world = simulation.world;
         simulation.boot();
     }
 
-    /** A cluster whose links stand. */
+    /** A cluster whose links are up. */
     static Cluster connected(Plan plan) {
         Cluster cluster = new Cluster(plan);
         cluster.run(1_000);
@@ -52,13 +50,13 @@ final class Cluster {
         tap(node, user, false, 0);
     }
 
-    /** A tap that comes late. */
+    /** A tap with an age, which comes late. */
     void tap(int node, String user, boolean present, long ageMicros) {
         simulation.workload.tap(key(user), present, node, ageMicros, ageMicros == 0);
     }
 
-    static EdgeKey key(String user) {
-        return EdgeKey.like(POST, user);
+    static RegisterKey key(String user) {
+        return RegisterKey.like(POST, user);
     }
 
     void run(long millis) {
@@ -66,9 +64,9 @@ final class Cluster {
     }
 
     /**
-     * Runs until something is so.
+     * Runs until a condition holds.
      *
-     * @throws LawBroken if it is not within so many milliseconds
+     * @throws LawBroken if it does not hold within {@code millis}
      */
     void await(String what, long millis, BooleanSupplier so) {
         long until = world.time.millis() + millis;
@@ -78,10 +76,10 @@ final class Cluster {
         }
     }
 
-    /** What a scenario is about has to be so. */
+    /** Requires a condition without which the scenario shows nothing. */
     void require(String what, boolean so) {
         if (!so) {
-            throw new LawBroken(what, LawBroken.ANY, LawBroken.ANY, "at " + world.time.millis() + " ms it is not so");
+            throw new LawBroken(what, "at " + world.time.millis() + " ms it is not so");
         }
     }
 
@@ -109,18 +107,18 @@ final class Cluster {
         world.node(node).boot();
     }
 
-    /** Heals all, waits for the rest, checks all laws of it. */
+    /** Heals all faults, waits until the cluster is at rest, and checks the laws of rest. */
     void converge() {
-        schedule.heal();
-        schedule.converge();
+        simulation.heal();
+        simulation.converge();
     }
 
-    /** A copy of a node's disk, as it is. */
+    /** A copy of the disk of a node. */
     MemoryNodeStore copyOfDisk(int node) {
         return world.node(node).store().copy();
     }
 
-    /** A copy of a node's disk is put in its place while it does not run, and it starts. */
+    /** Crashes a node, puts an older copy of its disk in, and boots it. */
     void rollBack(int node, MemoryNodeStore disk) {
         SimNode rolled = world.node(node);
         rolled.crash(rolled.store().unsynced(), true);
@@ -128,18 +126,18 @@ final class Cluster {
         rolled.boot();
     }
 
-    /** Another machine starts with a copy of a node's disk. */
+    /** Boots another machine with a copy of a node's disk. */
     void copy(MemoryNodeStore disk, int node, int machine) {
         world.node(machine).arriveWith(disk.copy(), world.node(node).id);
         world.node(machine).boot();
     }
 
-    /** A machine is gone, with its disk. */
+    /** Destroys a machine with its disk. */
     void lose(int node) {
         lifeLaws().destroy(world.node(node)::vanish);
     }
 
-    /** At a node's, somebody says that a replica is retired. */
+    /** Retires a replica, by an operator's call to the node {@code at}. */
     void retire(int at, ReplicaId replica) {
         world.node(at).process().retire(replica);
     }
@@ -148,26 +146,26 @@ final class Cluster {
         return (LifeLaws) world.judge;
     }
 
-    /** The shard of the post, where all of it is in one. */
+    /** Shard 0, which holds the whole post if there is only one shard. */
     ShardReader shard(int node) {
         return world.node(node).store().shard(0);
     }
 
-    Register register(int node, String user) {
+    StoredRegister register(int node, String user) {
         return shard(node).registers(List.of(key(user))).get(0);
     }
 
-    /** Whether a node holds a tombstone of a pair. */
+    /** Whether a node holds a tombstone for a user. */
     boolean holdsTombstone(int node, String user) {
-        return register(node, user).edge().isTombstone();
+        return register(node, user).register().isTombstone();
     }
 
-    /** Whether no node holds anything of a pair. */
+    /** Whether no node holds a register for a user. */
     boolean isForgotten(String user) {
         return world.nodes.stream().allMatch(node -> register(node.index, user).isNone());
     }
 
-    /** Whether a snapshot is asked for, on its way in, or being merged. */
+    /** Whether the node waits for a snapshot, stages it or merges it. */
     boolean isPending(int node) {
         return shard(node).staged().isPresent();
     }
@@ -176,7 +174,7 @@ final class Cluster {
         return world.figures.of(figure);
     }
 
-    /** The count of the post in one region, as its store has it. */
+    /** The count of the post in the store of one node. */
     long count(int node) {
         long raw = 0;
         for (int shard : world.plan.placement().shardsOf(Subject.post(POST))) {
@@ -193,14 +191,14 @@ final class Cluster {
         return IntStream.range(0, world.plan.nodes()).mapToObj(this::count).toList();
     }
 
-    /** Requires the same count everywhere. */
+    /** Requires this count at every node. */
     void requireCounts(long expected) {
         require(
                 "the count is " + expected + " everywhere, and not " + counts(),
                 counts().stream().allMatch(count -> count == expected));
     }
 
-    /** As {@link #requireCounts}, where some machines may be gone. */
+    /** Requires this count at every node that still exists. */
     void requireMemberCounts(long expected) {
         world.nodes.stream()
                 .filter(node -> !node.isAbsent())
@@ -209,7 +207,7 @@ final class Cluster {
                         count(node.index) == expected));
     }
 
-    /** Notes each node's published counts, and whether one ever went down. */
+    /** Counts how often a published count of a node goes down. */
     static final class CountsSeen {
         private final Map<String, Long> last = new HashMap<>();
         private int shrunk;

@@ -1,50 +1,50 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.StoredRecord;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.StagedSnapshot;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /**
- * What a commit may do: exactly what its records and the snapshot that is being merged say, besides purging ({@link
- * PurgeLaws}) and trimming ({@link TrimLaws}). Looks at what was touched; {@link StoreLaws} looks at all that a store holds.
+ * What a commit may do to logs, to the applied vector V and to a staged snapshot. {@link RowLaws} checks its registers and
+ * columns, {@link PurgeLaws} its purges.
  */
 final class CommitLaws {
+    final PurgeLaws purges;
     private final World world;
-    private final History history;
-    private final List<List<Expected>> expected = new ArrayList<>();
-    private final StageLaws stages;
-    private final PurgeLaws purges;
-    private final TrimLaws trims;
+    private final Laws laws;
     private final RowLaws rows;
-    private final StoreLaws stores;
+    private final List<List<Expected>> expected = new ArrayList<>();
+    private final List<Map<Integer, MemberTable>> members = new ArrayList<>();
 
-    CommitLaws(World world, Laws laws, History history) {
+    CommitLaws(World world, Laws laws) {
         this.world = world;
-        this.history = history;
-        stages = new StageLaws(world, laws);
+        this.laws = laws;
         purges = new PurgeLaws(world, laws);
-        trims = new TrimLaws(world, laws);
         rows = new RowLaws(laws, purges);
-        stores = new StoreLaws(laws, history, purges);
         for (int node = 0; node < world.plan.nodes(); node++) {
             List<Expected> shards = new ArrayList<>();
-            for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
-                shards.add(new Expected(history, shard, SimNode.idOf(node)));
+            for (int shard = 0; shard < world.shards(); shard++) {
+                shards.add(new Expected(laws.history, shard, SimNode.idOf(node)));
             }
             expected.add(shards);
+            members.add(new HashMap<>());
         }
     }
 
@@ -52,122 +52,249 @@ final class CommitLaws {
         return expected.get(node.index).get(shard);
     }
 
-    /** A shard hears who there is. */
+    /** A shard hears who the members are. */
     void members(SimNode node, int shard, MemberTable table) {
-        trims.members(node, shard, table);
-    }
-
-    PurgeLaws purges() {
-        return purges;
+        members.get(node.index).put(shard, table);
     }
 
     void committed(SimNode node, Commit commit) {
         int shard = commit.shard();
         Expected held = expected(node, shard);
-        stages.newcomer(node, commit, held);
-        Set<EdgeKey> keys = new TreeSet<>();
+        newcomer(node, commit, held);
+        Set<RegisterKey> keys = new TreeSet<>();
         Set<Subject> subjects = new TreeSet<>();
         for (StoredRecord record : commit.records()) {
-            held.apply(logged(node, shard, record), keys::add, subjects::add);
+            held.apply(entry(node, shard, record), keys::add, subjects::add);
         }
-        world.laws.requireHistory(node, shard, commit.state().applied(), "a commit's V");
+        laws.requireHistory(node, shard, commit.state().applied(), "a commit's V");
         boolean raises = positions(node, commit, held);
-        trims.committed(node, commit);
+        commit.trims().forEach((origin, last) -> trimmed(node, shard, origin, last));
         purges.committed(node, commit, held, raises);
         rows.committed(node, commit, held, keys, subjects);
-        stages.committed(node, commit, held, raises);
+        stage(node, commit, held, raises);
         if (raises) {
             held.raise();
         }
         held.committed(node.store().shard(shard), !commit.stage().isEmpty());
         if (raises) {
-            checkWhole(node, shard);
+            checkStore(node, shard);
         }
     }
 
-    private LoggedRecord logged(SimNode node, int shard, StoredRecord record) {
+    /** The store was opened again. */
+    void reloaded(SimNode node, int shard) {
+        ShardReader store = node.store().shard(shard);
+        laws.requireHistory(node, shard, store.state().applied(), "the V of a store opened again");
+        expected(node, shard).reloaded(store);
+        purges.reloaded(node, shard);
+        checkStore(node, shard);
+    }
+
+    /** Checks everything that a shard's store holds. */
+    void checkStore(SimNode node, int shard) {
+        Expected held = expected(node, shard);
+        rows.checkStore(node, shard, held);
+        held.state().applied().asMap().keySet().forEach(origin -> checkLog(node, shard, origin, held));
+    }
+
+    // ---- logs ----
+
+    private History.Entry entry(SimNode node, int shard, StoredRecord record) {
         world.figures.increment(Figure.RECORDS);
+        History.Log log = laws.history.log(shard, record.origin());
         if (!record.origin().equals(node.id)) {
-            world.laws.requireHistory(node, shard, record);
-            return history.log(shard, record.origin()).record(record.seq());
+            laws.requireHistory(node, shard, record);
+            return log.entry(record.seq());
         }
-        OriginLog log = history.log(shard, node.id);
-        require(
-                record.seq() == log.length() + 1,
-                "a log has no gaps",
-                node,
-                shard,
-                () -> "record " + record.seq() + " after " + log.length());
-        LoggedRecord logged = history.append(shard, record);
-        world.figures.add(Figure.CORRECTIONS, logged.decoded().corrections().size());
-        world.story.tell(node.index, shard, () -> "commits " + Format.record(logged));
-        logged.decoded().columns().forEach((subject, column) -> {
+        if (record.seq() != log.length() + 1) {
+            throw new LawBroken(
+                    "a log has no gaps", node, shard, "record " + record.seq() + " after " + log.length());
+        }
+        History.Entry entry = log.append(record);
+        world.figures.add(Figure.CORRECTIONS, entry.decoded().corrections().size());
+        world.story.tell(node.index, shard, () -> "commits " + Story.record(record.seq(), entry.decoded()));
+        entry.decoded().columns().forEach((subject, column) -> {
             PnCounter before = expected(node, shard).stands().column(subject, node.id);
-            require(column.covers(before), "columns never shrink", node, shard, () -> subject + ": was " + before);
-            require(
-                    column.net() == log.feedOf(subject),
-                    "the deltas of a replica's feed sum to its column",
+            if (!column.covers(before)) {
+                throw new LawBroken("columns never shrink", node, shard, subject + ": was " + before);
+            }
+            if (column.net() != log.sumOf(subject)) {
+                throw new LawBroken(
+                        "the deltas of a replica's feed sum to its column",
+                        node,
+                        shard,
+                        subject + ": feed " + log.sumOf(subject) + ", column " + column);
+            }
+        });
+        return entry;
+    }
+
+    /** The front of a log may go; but never an own record that no other node holds durably. */
+    private void trimmed(SimNode node, int shard, ReplicaId origin, long last) {
+        world.figures.increment(Figure.TRIMS);
+        world.story.tell(node.index, shard, () -> "trims the log of " + origin.region() + " up to #" + last);
+        long first = node.store().shard(shard).logExtent(origin).firstSeq();
+        if (first != 0 && first <= last) {
+            throw new LawBroken(
+                    "what is trimmed is gone", node, shard, origin + ": trimmed to " + last + ", begins with " + first);
+        }
+        if (!origin.equals(node.id)) {
+            return;
+        }
+        MemberTable known = members.get(node.index).getOrDefault(shard, MemberTable.EMPTY);
+        boolean alone = known.active().stream().allMatch(node.id::equals);
+        boolean others = world.nodes.stream()
+                .anyMatch(other -> other != node && laws.durable(other, shard).seq(origin) >= last);
+        if (!others && !alone) {
+            throw new LawBroken(
+                    "an own record that nobody else has durably is never trimmed", node, shard, "trimmed to " + last);
+        }
+    }
+
+    /** The rest of a log ends where V ends, has no gaps, and has the bytes that its origin wrote. */
+    private void checkLog(SimNode node, int shard, ReplicaId origin, Expected held) {
+        ShardReader store = node.store().shard(shard);
+        long end = held.state().applied().seq(origin);
+        long first = store.logExtent(origin).firstSeq();
+        if (first == 0) {
+            return;
+        }
+        List<StoredRecord> records = store.records(origin, first - 1, Integer.MAX_VALUE);
+        if (first + records.size() - 1 != end) {
+            throw new LawBroken(
+                    "a log has no gaps but at its front",
                     node,
                     shard,
-                    () -> subject + ": feed " + log.feedOf(subject) + ", column " + column);
-        });
-        return logged;
+                    origin + ": " + records.size() + " records from " + first + ", V " + end);
+        }
+        records.forEach(record -> laws.requireHistory(node, shard, record));
     }
 
-    /** V moves by one a record, and else only with the end of a merge, to what the snapshot's head says. */
+    // ---- V ----
+
+    /**
+     * V moves by one a record. Only the end of a merge lets it jump, to what the snapshot's head says.
+     *
+     * @return whether this commit ends a merge
+     */
     private boolean positions(SimNode node, Commit commit, Expected held) {
         VersionVector said = commit.state().applied();
         Map<ReplicaId, Long> ends = new TreeMap<>();
         held.state().applied().asMap().forEach((origin, position) -> ends.put(origin, position.seq()));
         commit.records().forEach(record -> ends.merge(record.origin(), 1L, Long::sum));
-        boolean byRecords = said.asMap().size() == ends.size()
-                && ends.entrySet().stream().allMatch(end -> said.seq(end.getKey()) == end.getValue());
-        if (held.isMerging() && StageLaws.erasesAll(commit)) {
-            require(
-                    said.equals(held.raised(said)),
+        if (!held.isMerging() || !erasesStage(commit)) {
+            if (!isAt(said, ends)) {
+                throw new LawBroken(
+                        "V never over-claims: it moves by one a record",
+                        node,
+                        commit.shard(),
+                        "V " + Story.vector(said) + " after " + ends);
+            }
+            return false;
+        }
+        VersionVector head = held.head().applied();
+        if (!said.equals(held.raised(said))) {
+            throw new LawBroken(
                     "V jumps to what the head of the merged snapshot says",
                     node,
                     commit.shard(),
-                    () -> "V " + Format.vector(said) + ", head "
-                            + Format.vector(held.head().applied()));
-            Map<ReplicaId, Long> jumped = new TreeMap<>(ends);
-            held.head().applied().asMap().forEach((origin, position) -> {
-                if (!origin.equals(node.id)) {
-                    jumped.merge(origin, position.seq(), Math::max);
-                }
-            });
-            require(
-                    jumped.entrySet().stream().allMatch(end -> said.seq(end.getKey()) == end.getValue())
-                            && jumped.size() == said.asMap().size(),
+                    "V " + Story.vector(said) + ", head " + Story.vector(head));
+        }
+        head.asMap().forEach((origin, position) -> {
+            if (!origin.equals(node.id)) {
+                ends.merge(origin, position.seq(), Math::max);
+            }
+        });
+        if (!isAt(said, ends)) {
+            throw new LawBroken(
                     "V never over-claims: it jumps no further than the head of the merged snapshot says",
                     node,
                     commit.shard(),
-                    () -> "V " + Format.vector(said) + ", expected " + jumped);
-            return true;
+                    "V " + Story.vector(said) + ", expected " + ends);
         }
-        require(
-                byRecords,
-                "V never over-claims: it moves by one a record",
-                node,
-                commit.shard(),
-                () -> "V " + Format.vector(said) + " after " + ends);
-        return false;
+        return true;
     }
 
-    /** The store has been opened again with this V. */
-    void reloaded(SimNode node, int shard, VersionVector left) {
-        world.laws.requireHistory(node, shard, left, "the V of a store opened again");
-        expected(node, shard).reloaded(node.store().shard(shard));
-        purges.reloaded(node, shard);
-        checkWhole(node, shard);
+    private static boolean isAt(VersionVector vector, Map<ReplicaId, Long> ends) {
+        return vector.asMap().size() == ends.size()
+                && ends.entrySet().stream().allMatch(end -> vector.seq(end.getKey()) == end.getValue());
     }
 
-    /** Everything that a store holds. */
-    void checkWhole(SimNode node, int shard) {
-        stores.check(node, shard, expected(node, shard));
+    // ---- snapshots: staged chunk by chunk, merged in order when complete, and then always to the end ----
+
+    /** Whether a commit erases the whole staged snapshot. */
+    static boolean erasesStage(Commit commit) {
+        return commit.stage().stream()
+                .anyMatch(write -> write instanceof StageWrite.Erase erase && erase.first() == 0);
     }
 
-    private void require(boolean holds, String law, SimNode node, int shard, Supplier<String> detail) {
-        world.laws.require(holds, law, node, shard, detail);
+    private static void newcomer(SimNode node, Commit commit, Expected held) {
+        boolean takes = !commit.records().isEmpty() || (!commit.registers().isEmpty() && !held.isMerging());
+        if (node.isJoining() && held.isEmpty() && takes && !held.isMerged()) {
+            throw new LawBroken(
+                    "a newcomer takes nothing but its snapshot",
+                    node,
+                    commit.shard(),
+                    commit.records() + ", " + commit.registers());
+        }
+    }
+
+    private void stage(SimNode node, Commit commit, Expected held, boolean raises) {
+        if (commit.stage().isEmpty()) {
+            return;
+        }
+        countSnapshots(node, commit, held, raises);
+        ShardReader store = node.store().shard(commit.shard());
+        Optional<StagedSnapshot> staged = store.staged();
+        if (erasesStage(commit)) {
+            boolean asksAgain =
+                    commit.stage().stream().anyMatch(write -> write instanceof StageWrite.Put put && put.chunk() == 0);
+            if (staged.isPresent() && !asksAgain) {
+                throw new LawBroken(
+                        "a stage that is merged or abandoned is erased", node, commit.shard(), "staged " + staged);
+            }
+        } else if (staged.isPresent() && !isInOrder(store, staged.get(), held)) {
+            throw new LawBroken(
+                    "chunks are staged and merged in order",
+                    node,
+                    commit.shard(),
+                    "chunks " + staged.get().first() + " to " + staged.get().last() + ", complete "
+                            + held.isMerging());
+        }
+    }
+
+    private static boolean isInOrder(ShardReader store, StagedSnapshot staged, Expected held) {
+        for (int chunk = staged.first(); chunk > 0 && chunk <= staged.last(); chunk++) {
+            if (store.stagedChunk(staged.id(), chunk) == null) {
+                return false;
+            }
+        }
+        return held.isMerging()
+                ? staged.last() == 0
+                        || staged.last() == held.staged().orElseThrow().notes().lastChunk()
+                : staged.first() <= 1;
+    }
+
+    private void countSnapshots(SimNode node, Commit commit, Expected held, boolean raises) {
+        int shard = commit.shard();
+        for (StageWrite write : commit.stage()) {
+            if (write instanceof StageWrite.Put put
+                    && put.chunk() == 0
+                    && held.staged().stream().noneMatch(before -> before.id() == put.id())) {
+                world.figures.increment(Figure.SNAPSHOTS_ASKED);
+                world.story.tell(node.index, shard, () -> "asks for a snapshot");
+            }
+        }
+        if (raises) {
+            world.figures.increment(node.isJoining() && held.isEmpty() ? Figure.JOINS : Figure.SNAPSHOTS_MERGED);
+            world.story.tell(
+                    node.index,
+                    shard,
+                    () -> "has merged a snapshot, V " + Story.vector(commit.state().applied()));
+        } else if (erasesStage(commit)) {
+            world.figures.increment(Figure.SNAPSHOTS_ABANDONED);
+            world.story.tell(node.index, shard, () -> "gives a snapshot up");
+        }
+        world.story.tell(node.index, shard, () -> "stage: " + Story.stage(commit.stage()));
     }
 }

@@ -1,43 +1,48 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.port.StagedSnapshot;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.replication.wire.SnapshotHeads.Head;
 import dev.likewise.replication.wire.StageNotes;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * What one shard of one node has to hold after its last commit: what its V stands for and, while a snapshot is being
- * merged, what V and the snapshot's head stand for together, as each row is in one of these two states.
+ * What one shard of one node must hold after its last commit. Normally that is {@link #stands}: the state of all records in
+ * the applied vector. While a snapshot is merged, each row is either in that state or {@link #ahead}: in the state of the
+ * applied vector and the snapshot's head together.
  */
 final class Expected {
     private final History history;
     private final int shard;
     private final ReplicaId self;
     private ShardState state = ShardState.EMPTY;
-    private Shadow stands = new Shadow();
-    private Shadow ahead;
+    private Rows stands = new Rows();
+    private Rows ahead = stands;
     private Head head;
     private Staged staged;
     private boolean merged;
 
     /**
-     * A snapshot on its way in.
+     * A staged snapshot.
      *
-     * @param first the first chunk that is there, 0 if none
-     * @param last the last chunk that is there, 0 if none
+     * @param first the first chunk that is there, 0 if none is
+     * @param last the last chunk that is there, 0 if none is
      */
     record Staged(long id, StageNotes notes, int first, int last) {}
 
@@ -47,22 +52,27 @@ final class Expected {
         this.self = self;
     }
 
-    /** What the store held before the commit that is being looked at. */
+    /** The shard's state before the commit under test. */
     ShardState state() {
         return state;
     }
 
-    /** What V stands for, the commit's own records included. */
-    Shadow stands() {
+    /** The rows of all applied records, those of the commit under test too. */
+    Rows stands() {
         return stands;
     }
 
-    /** What was staged before the commit that is being looked at; empty if nothing was. */
+    /** The rows of all applied records and of the snapshot that is being merged; else the same as {@link #stands}. */
+    Rows ahead() {
+        return ahead;
+    }
+
+    /** The snapshot that was staged before the commit under test. */
     Optional<Staged> staged() {
         return Optional.ofNullable(staged);
     }
 
-    /** Whether a snapshot is complete and its rows may go into registers and columns. */
+    /** Whether a snapshot is complete, so that its rows may go into registers and columns. */
     boolean isMerging() {
         return head != null;
     }
@@ -72,7 +82,7 @@ final class Expected {
         return head;
     }
 
-    /** Whether no record of anybody is in V. */
+    /** Whether no record is applied. */
     boolean isEmpty() {
         return state.applied().equals(VersionVector.EMPTY);
     }
@@ -82,38 +92,28 @@ final class Expected {
         return merged;
     }
 
-    void apply(LoggedRecord logged, Consumer<EdgeKey> keys, Consumer<Subject> subjects) {
-        stands.apply(logged, keys, subjects);
-        if (ahead != null && logged.record().seq() > ahead.seq(logged.record().origin())) {
-            ahead.apply(logged, key -> {}, subject -> {});
+    void apply(History.Entry entry, Consumer<RegisterKey> keys, Consumer<Subject> subjects) {
+        stands.apply(entry, keys, subjects);
+        if (isMerging() && entry.record().seq() > ahead.seq(entry.record().origin())) {
+            ahead.apply(entry, key -> {}, subject -> {});
         }
     }
 
-    /** The tap with the highest stamp in V and in the head of the snapshot that is being merged. */
-    Register aheadRegister(EdgeKey key) {
-        return ahead == null ? stands.register(key) : ahead.register(key);
-    }
-
-    PnCounter aheadColumn(Subject subject, ReplicaId replica) {
-        return ahead == null ? stands.column(subject, replica) : ahead.column(subject, replica);
-    }
-
-    /** Where V is when a V and the head of the snapshot that is being merged are put together. */
+    /** The applied vector after the merge: the larger of {@code from} and the snapshot's head, but for the own log. */
     VersionVector raised(VersionVector from) {
         Map<ReplicaId, LogPosition> others = new TreeMap<>(head.applied().asMap());
         others.remove(self);
         return VersionVector.merge(from, VersionVector.of(others));
     }
 
-    /** The snapshot is merged: V stands for what it led to. */
+    /** The merge of the snapshot has ended. */
     void raise() {
         merged = true;
         stands = ahead;
-        ahead = null;
         head = null;
     }
 
-    /** The commit has been looked at. */
+    /** The commit has been checked. */
     void committed(ShardReader store, boolean stageChanged) {
         state = store.state();
         if (stageChanged) {
@@ -125,21 +125,87 @@ final class Expected {
     void reloaded(ShardReader store) {
         merged = false;
         state = store.state();
-        stands = Shadow.of(history, shard, state.applied());
-        ahead = null;
+        stands = new Rows(history, shard, state.applied());
+        ahead = stands;
         head = null;
         readStage(store);
     }
 
     private void readStage(ShardReader store) {
-        staged = store.staged().map(Expected::read).orElse(null);
+        staged = store.staged()
+                .map(found ->
+                        new Staged(found.id(), StageNotes.read(found.notes()), found.first(), found.last()))
+                .orElse(null);
         if (staged != null && staged.notes().isComplete() && head == null) {
             head = SnapshotHeads.read(staged.notes().head());
-            ahead = Shadow.of(history, shard, raised(state.applied()));
+            ahead = new Rows(history, shard, raised(state.applied()));
         }
     }
 
-    private static Staged read(StagedSnapshot found) {
-        return new Staged(found.id(), StageNotes.read(found.notes()), found.first(), found.last());
+    /**
+     * Registers and columns, computed from records without the code under test. A register is the tap with the highest stamp;
+     * a column is what its origin wrote last. Tombstones stay for ever.
+     */
+    static final class Rows {
+        private final Map<Subject, NavigableMap<String, StoredRegister>> registers = new HashMap<>();
+        private final Map<Subject, NavigableMap<ReplicaId, PnCounter>> columns = new HashMap<>();
+        private final Map<ReplicaId, Long> applied = new HashMap<>();
+
+        private Rows() {}
+
+        private Rows(History history, int shard, VersionVector applied) {
+            applied.asMap().forEach((origin, position) -> {
+                for (long seq = 1; seq <= position.seq(); seq++) {
+                    apply(history.log(shard, origin).entry(seq), key -> {}, subject -> {});
+                }
+            });
+        }
+
+        private long seq(ReplicaId origin) {
+            return applied.getOrDefault(origin, 0L);
+        }
+
+        /** Applies the next record of its origin, and names what it changes. */
+        private void apply(History.Entry entry, Consumer<RegisterKey> keys, Consumer<Subject> subjects) {
+            ReplicaId origin = entry.record().origin();
+            long seq = entry.record().seq();
+            applied.put(origin, seq);
+            for (DecodedRecord.Tap tap : entry.decoded().taps()) {
+                if (tap.register()
+                        .stamp()
+                        .isAfter(register(tap.key()).register().stamp())) {
+                    registers
+                            .computeIfAbsent(tap.key().subject(), first -> new TreeMap<>())
+                            .put(tap.key().member(), StoredRegister.of(tap.register(), seq));
+                    keys.accept(tap.key());
+                }
+            }
+            entry.decoded().columns().forEach((subject, column) -> {
+                columns.computeIfAbsent(subject, first -> new TreeMap<>()).put(origin, column);
+                subjects.accept(subject);
+            });
+        }
+
+        StoredRegister register(RegisterKey key) {
+            NavigableMap<String, StoredRegister> members = registers.get(key.subject());
+            return members == null ? StoredRegister.NONE : members.getOrDefault(key.member(), StoredRegister.NONE);
+        }
+
+        NavigableMap<ReplicaId, PnCounter> columnsOf(Subject subject) {
+            return columns.getOrDefault(subject, Collections.emptyNavigableMap());
+        }
+
+        PnCounter column(Subject subject, ReplicaId replica) {
+            return columnsOf(subject).getOrDefault(replica, PnCounter.ZERO);
+        }
+
+        void forEachRegister(BiConsumer<RegisterKey, StoredRegister> visitor) {
+            registers.forEach((subject, members) ->
+                    members.forEach((member, stored) -> visitor.accept(new RegisterKey(subject, member), stored)));
+        }
+
+        void forEachColumns(BiConsumer<Subject, NavigableMap<ReplicaId, PnCounter>> visitor) {
+            columns.forEach(visitor);
+        }
     }
 }

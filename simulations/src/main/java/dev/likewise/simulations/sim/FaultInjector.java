@@ -2,9 +2,8 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.simulations.sim.FaultPlan.Kind;
 import dev.likewise.simulations.sim.Figures.Figure;
-import java.util.List;
 
-/** Lets things go wrong during the safety phase, and sets all right at its end. */
+/** Injects the faults of a {@link FaultPlan}, and ends them all at the heal. */
 final class FaultInjector {
     private static final long WRONG_CENTURY_MICROS = -40L * 365 * 86_400 * 1_000_000;
 
@@ -23,19 +22,10 @@ final class FaultInjector {
         if (plan.everyMillis() > 0) {
             world.time.afterMillis(random.between(1, 2L * plan.everyMillis()), () -> {
                 if (!over) {
-                    strike();
+                    plan.pick(random).ifPresent(kind -> strike(kind, random.pick(world.nodes), random.pick(world.nodes)));
                     start();
                 }
             });
-        }
-    }
-
-    private void strike() {
-        // The weights stand in the order of the kinds.
-        int kind = random.weighted(plan.weightArray());
-        if (kind >= 0) {
-            SimNode node = random.pick(world.nodes);
-            strike(FaultPlan.KINDS.get(kind), node, random.pick(world.nodes));
         }
     }
 
@@ -57,7 +47,7 @@ final class FaultInjector {
 
     private void strikeNetwork(Kind kind, SimNode node, SimNode other) {
         world.story.tell(LawBroken.ANY, () -> kind + " " + node.id.region() + " " + other.id.region());
-        Cuts cuts = world.network.cuts;
+        SimNetwork.Cuts cuts = world.network.cuts;
         switch (kind) {
             case CUT_PAIR -> cuts.cutBoth(node.index, other.index);
             case CUT_ONE_WAY -> cuts.cut(node.index, other.index);
@@ -65,12 +55,7 @@ final class FaultInjector {
             case HEAL_ONE -> cuts.heal(node.index, other.index);
             case HEAL_ALL -> cuts.healAll();
             case SLOW -> cuts.slow(node.index, other.index, random.between(1_000, 2_000_000));
-            default -> {
-                List<End> open = world.network.openEnds();
-                if (!open.isEmpty()) {
-                    world.network.breakOff(random.pick(open));
-                }
-            }
+            default -> world.network.breakOne(random);
         }
         if (kind == Kind.CUT_PAIR || kind == Kind.CUT_ONE_WAY || kind == Kind.ISOLATE) {
             world.figures.increment(Figure.CUTS);
@@ -101,12 +86,13 @@ final class FaultInjector {
         return random.between(-most, most);
     }
 
-    /** Everybody runs, nothing is cut but what the plan leaves cut for good, and nothing goes wrong any more. */
+    /** Ends all faults and boots all nodes. Only a cut for good and the {@link #absentee} outlast this. */
     void heal() {
         over = true;
         world.story.tell(LawBroken.ANY, () -> "HEALED");
-        if (absentee() != null && absentee().process() != null) {
-            absentee().crash();
+        SimNode absentee = absentee();
+        if (absentee != null && absentee.process() != null) {
+            absentee.crash();
         }
         world.network.heal();
         world.crashes.heal();
@@ -116,19 +102,19 @@ final class FaultInjector {
             if (node.clock.skewMicros() == WRONG_CENTURY_MICROS) {
                 node.clock.setSkew(0);
             }
-            boolean comesLater = node.isJoining() && !node.hasBooted();
-            if (node != absentee() && !comesLater) {
+            boolean joinsLater = node.isJoining() && !node.hasBooted();
+            if (node != absentee && !joinsLater) {
                 node.boot();
             }
         }
     }
 
-    /** Who stays away until the others are at rest; null if nobody does. */
+    /** The node that stays down until the others are at rest; null if there is none. */
     SimNode absentee() {
         return plan.absentee() && world.plan.founders() > 1 ? world.node(world.plan.founders() / 2) : null;
     }
 
-    /** Of three nodes or more, one link stays cut: the others have to carry what would have gone over it. */
+    /** With three founders or more one link stays cut. The other nodes must relay what it would carry. */
     private void cutForGood() {
         if (plan.cutForGood() && world.plan.founders() > 2) {
             int a = random.below(world.plan.founders());

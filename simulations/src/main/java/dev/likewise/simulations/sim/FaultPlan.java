@@ -1,21 +1,21 @@
 package dev.likewise.simulations.sim;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * What goes wrong.
+ * Which faults come, and how often.
  *
- * @param everyMillis the mean pause between two faults; 0 for none
- * @param weights how often each of {@link Kind} comes, in their order
- * @param downMaxMillis how long a crashed node stays down at the most
- * @param pointPerMille crashes at the points within a turn, of 1,000 passages
- * @param rarePointPerMille the same of turns that stage, merge, purge or trim
- * @param skewMicros how far clocks are apart at the start, at the most
- * @param cutForGood whether some cut outlasts the heal, while everybody still reaches everybody through others
- * @param absentee whether some node stays down when all is healed, until the others have come to rest without it
- * @param movePercent restarts after which a node tells others another address; the configured one leads to it all the same
+ * @param everyMillis the mean pause between two faults; 0 for no faults
+ * @param weights how often each {@link Kind} comes, in the order of the enum
+ * @param downMaxMillis the longest time that a crashed node stays down
+ * @param pointPerMille of 1,000 passages of a {@link Crashes.Point}, those at which the node crashes
+ * @param rarePointPerMille the same in steps that stage, merge, purge or trim
+ * @param skewMicros the largest clock skew at the start
+ * @param cutForGood whether one cut outlasts the heal. All nodes still reach each other through others
+ * @param absentee whether one node stays down after the heal, until the others are at rest without it
+ * @param movePercent restarts after which a node announces another address. The configured address works as well
  */
 record FaultPlan(
         int everyMillis,
@@ -27,7 +27,7 @@ record FaultPlan(
         boolean cutForGood,
         boolean absentee,
         int movePercent) {
-    /** What a fault can be. */
+    /** The kinds of faults. */
     enum Kind {
         CUT_PAIR,
         CUT_ONE_WAY,
@@ -46,17 +46,15 @@ record FaultPlan(
 
     static final FaultPlan NONE = new FaultPlan(0, List.of(), 1, 0, 0, 0, false, false, 0);
 
-    /** All kinds, in the order of the weights. */
-    static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<Kind> KINDS = List.of(Kind.values());
 
     FaultPlan {
         weights = List.copyOf(weights);
     }
 
     static FaultPlan draw(Seeded random) {
-        List<Integer> weights = Arrays.stream(Kind.values())
-                .map(kind -> random.pick(0, 0, 1, 3, 10))
-                .toList();
+        List<Integer> weights =
+                KINDS.stream().map(kind -> random.pick(0, 0, 1, 3, 10)).toList();
         boolean cutForGood = random.chance(30);
         return new FaultPlan(
                 random.pick(50, 200, 500, 2_000),
@@ -70,54 +68,50 @@ record FaultPlan(
                 random.pick(0, 0, 30));
     }
 
-    /** Without one kind. */
+    /** One of the kinds by their weights; empty if all weights are 0. */
+    Optional<Kind> pick(Seeded random) {
+        int index = random.weighted(weights);
+        return index < 0 ? Optional.empty() : Optional.of(KINDS.get(index));
+    }
+
+    int weight(Kind kind) {
+        return weights.isEmpty() ? 0 : weights.get(KINDS.indexOf(kind));
+    }
+
     FaultPlan without(Kind kind) {
         if (weight(kind) == 0) {
             return this;
         }
         List<Integer> fewer = new ArrayList<>(weights);
         fewer.set(KINDS.indexOf(kind), 0);
-        return new FaultPlan(
-                everyMillis,
-                fewer,
-                downMaxMillis,
-                pointPerMille,
-                rarePointPerMille,
-                skewMicros,
-                cutForGood,
-                absentee,
-                movePercent);
+        return with(fewer, cutForGood, absentee);
     }
 
-    /** Without crashes within a turn, clocks that are off, and what lasts beyond the heal. */
+    /** Without crashes within a step, without clock skew, and without faults that outlast the heal. */
     FaultPlan withoutPoints() {
         return new FaultPlan(everyMillis, weights, downMaxMillis, 0, 0, 0, false, false, 0);
     }
 
-    /** Without what lasts beyond the heal. */
+    /** Without faults that outlast the heal. */
     FaultPlan withoutAbsence() {
+        return with(weights, false, false);
+    }
+
+    private FaultPlan with(List<Integer> otherWeights, boolean cut, boolean absent) {
         return new FaultPlan(
                 everyMillis,
-                weights,
+                otherWeights,
                 downMaxMillis,
                 pointPerMille,
                 rarePointPerMille,
                 skewMicros,
-                false,
-                false,
+                cut,
+                absent,
                 movePercent);
     }
 
-    /** Whether all nodes have to know all others from the start, as some may not meet who could tell them. */
+    /** Whether all nodes must know all others from the start, because the node that could tell them may never meet them. */
     boolean needsAllPeers() {
         return cutForGood || absentee;
-    }
-
-    int[] weightArray() {
-        return weights.stream().mapToInt(Integer::intValue).toArray();
-    }
-
-    int weight(Kind kind) {
-        return weights.isEmpty() ? 0 : weights.get(KINDS.indexOf(kind));
     }
 }

@@ -5,16 +5,16 @@ import dev.likewise.replication.feed.FeedEvent.Place;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
-import dev.likewise.replication.feed.TrimmedException;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.feed.FeedReader.TrimmedException;
+import dev.likewise.replication.store.ShardReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Somebody who follows one node's change feed, a page now and then, is killed while doing so and goes on from the last
- * position that was kept. What is trimmed before it was read is skipped, as the node says so.
+ * A consumer that follows the change feed of one node, page by page. Sometimes it is killed, and goes on from the last event
+ * that it has seen. Records that were trimmed before it read them are skipped, because the node says so.
  */
 final class FeedConsumer {
     private static final int PAUSE_MAX_MICROS = 400_000;
@@ -27,7 +27,7 @@ final class FeedConsumer {
     private final Map<Place, FeedEvent> seen = new LinkedHashMap<>();
     private FeedPosition at;
 
-    /** By shard, the last record that was trimmed before it was read; 0 if none was. */
+    /** By shard, the last record that was trimmed before the consumer read it; 0 if there is none. */
     private final long[] skippedTo;
 
     FeedConsumer(World world, SimNode node) {
@@ -37,7 +37,7 @@ final class FeedConsumer {
         this.skippedTo = new long[at.shards()];
     }
 
-    /** Reads a page every now and then from now on. */
+    /** Reads a page from time to time. */
     void start(Seeded random) {
         world.time.after(random.between(1, PAUSE_MAX_MICROS), () -> {
             if (node.process() != null && node.process().storeWorks()) {
@@ -90,7 +90,7 @@ final class FeedConsumer {
         at = at.orLater(oldest);
     }
 
-    /** Reads to the end, and checks that all was told that was kept long enough, and nothing else. */
+    /** Reads to the end. The consumer must have seen every event once, except those of trimmed records. */
     void finish() {
         FeedPage page;
         do {
@@ -106,15 +106,12 @@ final class FeedConsumer {
                 require(skipped || event.equals(told), "every event that is kept is told", event + " was " + told);
             }
         }
-        require(
-                left.isEmpty(),
-                "nobody is told of what did not happen",
-                left.values().toString());
+        require(left.isEmpty(), "nobody is told of what did not happen", left.values().toString());
     }
 
     private void require(boolean holds, String law, String detail) {
         if (!holds) {
-            throw new LawBroken(law, node.index, LawBroken.ANY, detail);
+            throw new LawBroken(law, node, LawBroken.ANY, detail);
         }
     }
 }

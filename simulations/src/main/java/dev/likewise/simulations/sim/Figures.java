@@ -3,9 +3,9 @@ package dev.likewise.simulations.sim;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What happened, in numbers. */
+/** Counts the events of schedules, for the summary line and for tests. */
 final class Figures {
-    /** What is counted. */
+    /** The counted events. */
     enum Figure {
         TAPS("taps"),
         ANSWERED("answered"),
@@ -19,40 +19,40 @@ final class Figures {
         STOPS("stops"),
         STORE_FAULTS("store faults"),
         CUTS("cuts"),
-        /** Applied anywhere, the own ones too. */
+        /** Records that any node has applied; own records too. */
         RECORDS("records"),
-        /** In frames that arrived, new or not. */
+        /** Records in received frames; repeated records too. */
         RECORDS_RECEIVED("received"),
         CORRECTIONS("corrections"),
         PULLS("pulls"),
-        /** Commits that cut the front off a log. */
+        /** Commits that trim a log. */
         TRIMS("trims"),
         PURGES("purges"),
         SNAPSHOTS_ASKED("snapshots asked"),
         SNAPSHOTS_SERVED("served"),
         SNAPSHOTS_MERGED("merged"),
         SNAPSHOTS_ABANDONED("abandoned"),
-        /** Shards of newcomers that are complete. */
+        /** Shards that a new node has joined completely. */
         JOINS("joins"),
-        /** Hashes of a shard that one node told another. */
+        /** Digests of a shard that one node sent to another. */
         DIGESTS("digests"),
-        /** Disks that were lost, rolled back, restored or copied, and replicas that were retired, as {@link Lives} does. */
+        /** This and the next four count the events of {@link Lives}. */
         LOST("disks lost"),
         ROLLED_BACK("rolled back"),
         RESTORED("restored"),
         COPIED("copied"),
         RETIRED("retired"),
-        /** Nodes that began another life. */
+        /** Nodes that have begun a new life. */
         STARTED_OVER("started over"),
-        /** Taps that a node took again in another life. */
+        /** Recovered taps of earlier lives. */
         RETAKEN("taps taken again"),
         FORKS("forks"),
-        /** Frames of the count lane. */
+        /** Frames with columns that travel ahead of their records. */
         LANES("columns ahead"),
         EVENTS("events"),
         VIRTUAL_MILLIS("virtual ms"),
         HEAL_MILLIS("ms to converge"),
-        /** The longest convergence, in percent of what is allowed. */
+        /** The slowest convergence, in percent of the allowed time. */
         HEAL_PERCENT_MAX("% of the bound at most");
 
         private final String label;

@@ -2,10 +2,10 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.LogExtent;
+import dev.likewise.replication.store.ShardReader.LogExtent;
 import java.util.List;
 
-/** Stories about logs that have forked, as disks were put back or copied. */
+/** Scenarios about forked logs: a disk was rolled back or copied, and two nodes have written the same log. */
 final class LifeScenarios {
     private static final long LIMIT_MILLIS = 20_000;
 
@@ -13,12 +13,12 @@ final class LifeScenarios {
             Scenario.ofLives(
                     "branch-behind-a-snapshot",
                     "one region has a branch that a copy has written; a snapshot lifts it over the log, trimmed by then",
-                    ScenarioPlans.trimmed(4),
+                    Scenario.trimmed(4),
                     LifeScenarios::behindSnapshot),
             Scenario.ofLives(
                     "branch-that-only-a-lost-disk-had-too",
                     "what was written on a disk that was put back has one other region, which is lost before it tells",
-                    ScenarioPlans.trimmed(3),
+                    Scenario.trimmed(3),
                     LifeScenarios::lostDisk),
             Scenario.ofLives(
                     "branches-of-a-log-whose-writers-are-gone",
@@ -29,8 +29,8 @@ final class LifeScenarios {
     private LifeScenarios() {}
 
     /**
-     * Copies node 0's disk, on which there is one like that all have. Then it cuts nodes 2 and 3 off from nodes 0 and 1, and
-     * node 0 takes another like. Node 3 is an empty machine for the copy.
+     * Copies the disk of node 0, which holds one like that all nodes have. Then nodes 2 and 3 are cut off from nodes 0 and 1,
+     * and node 0 takes another like. Node 3 is an empty machine for the copy.
      */
     private static MemoryNodeStore copyBeforeTheFork(Cluster cluster) {
         ReplicaId gone = cluster.world.node(3).id;
@@ -47,7 +47,7 @@ final class LifeScenarios {
         return disk;
     }
 
-    /** Node 3 is a machine for a copy of node 0's disk; only node 2 hears of it. */
+    /** Node 3 runs a copy of node 0's disk. Only node 2 hears of it. */
     private static void behindSnapshot(Cluster cluster) {
         ReplicaId forked = cluster.world.node(0).id;
         MemoryNodeStore disk = copyBeforeTheFork(cluster);
@@ -64,7 +64,7 @@ final class LifeScenarios {
                 List.of(0, 1).stream()
                         .map(node -> cluster.shard(node).logExtent(forked))
                         .allMatch(LogExtent.NONE::equals));
-        // Its own chain is in memory as long as it runs.
+        // While node 0 runs, it has the chain of its own log in memory.
         cluster.crash(0);
         cluster.boot(0);
         cluster.heal(1, 2);
@@ -74,7 +74,7 @@ final class LifeScenarios {
         cluster.requireMemberCounts(8);
     }
 
-    /** Node 1 has one branch of node 0's log, node 2 the other one. */
+    /** Node 1 holds one branch of node 0's log, and node 2 holds the other. */
     private static void lostDisk(Cluster cluster) {
         ReplicaId lost = cluster.world.node(2).id;
         MemoryNodeStore disk = cluster.copyOfDisk(0);
@@ -83,7 +83,7 @@ final class LifeScenarios {
         cluster.like(0, "first");
         cluster.await("node 1 has the first branch", LIMIT_MILLIS, () -> cluster.count(1) == 1);
         cluster.cut(0, 1);
-        // Whatever is still under way is lost with its links.
+        // Frames under way are lost with their links.
         cluster.run(LIMIT_MILLIS / 5);
         cluster.rollBack(0, disk);
         cluster.heal(0, 2);
@@ -96,7 +96,7 @@ final class LifeScenarios {
         cluster.requireMemberCounts(2);
     }
 
-    /** Node 3 is a machine for a copy of node 0's disk. Node 1 hears only of node 0, node 2 only of the copy. */
+    /** Node 3 runs a copy of node 0's disk. Node 1 hears only node 0, and node 2 only the copy. */
     private static void lostWriters(Cluster cluster) {
         MemoryNodeStore disk = copyBeforeTheFork(cluster);
         cluster.await("node 1 has the log", LIMIT_MILLIS, () -> cluster.count(1) == 2);

@@ -1,10 +1,9 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.replica.TapResult;
-import dev.likewise.replication.replica.Unsent;
+import dev.likewise.replication.replica.LostTaps;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,10 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * Lets disks be lost, rolled back, restored and copied, and replicas be retired, and sees to it that whoever has to starts
- * over. One such event at a time: the next one comes when all nodes agree on who there is.
+ * Loses, rolls back, restores and copies disks, and retires replicas. Nodes that must not go on start over, each with a new
+ * life. Only one such event is under way at a time: the next one comes when all nodes agree on the members.
  */
 final class Lives {
     private static final int COPY_PAUSE_MILLIS = 200;
@@ -26,23 +26,68 @@ final class Lives {
     private static final int LOST_THEN_PERCENT = 40;
     private static final int ISOLATED_MAX_MILLIS = 3_000;
 
-    private record Saved(ReplicaId id, MemoryNodeStore store) {}
+    /** The kinds of events. */
+    enum Kind {
+        /** Retires a running replica. */
+        RETIRE,
+        /** Destroys a disk and retires its replica. An empty node may take its place. */
+        LOSE,
+        /** Puts an older copy of the disk in, and tells nobody. */
+        ROLL_BACK,
+        /**
+         * Rolls a disk back so that its log forks: one peer hears what the node wrote before, and the other peers hear what
+         * it writes afterwards.
+         */
+        FORK,
+        /** Restores an older copy of the disk as a backup. The node starts over. */
+        RESTORE,
+        /** Starts a copy of the disk on another machine. */
+        COPY,
+        /** Cuts off two nodes together, destroys the disk of one, and retires the other, which still runs. */
+        LOSE_AND_RETIRE
+    }
+
+    private static final List<Kind> KINDS = List.of(Kind.values());
+
+    /**
+     * How often disks and replicas fail.
+     *
+     * @param everyMillis the mean pause between two events
+     * @param weights how often each {@link Kind} comes, in the order of the enum
+     * @param spares the number of machines for copied disks
+     */
+    record Plan(int everyMillis, List<Integer> weights, int spares) {
+        static final Plan NOTHING = new Plan(1, List.of(), 0);
+
+        Plan {
+            weights = List.copyOf(weights);
+        }
+
+        static Plan draw(Seeded random) {
+            return new Plan(
+                    random.pick(100, 300, 1_000),
+                    KINDS.stream().map(kind -> random.pick(0, 1, 3, 10)).toList(),
+                    random.pick(0, 1));
+        }
+    }
 
     private final World world;
-    private final LifePlan plan;
+    private final Plan plan;
     private final LifeLaws laws;
     private final Seeded random;
-    private final Map<Integer, Deque<Saved>> saved = new TreeMap<>();
 
-    /** Replicas that do not know yet that they must not go on. */
+    /** By node, copies of its disk, the newest first. */
+    private final Map<Integer, Deque<SimNode.Aside>> saved = new TreeMap<>();
+
+    /** Replicas that must not go on, and do not know it yet. */
     private final Set<ReplicaId> doubtful = new HashSet<>();
 
-    /** Replicas whose disks are gone and that are to be retired. */
+    /** Replicas whose disks are destroyed, and that are not retired at every node yet. */
     private final List<ReplicaId> lost = new ArrayList<>();
 
     private boolean over;
 
-    Lives(World world, LifePlan plan, LifeLaws laws, Seeded random) {
+    Lives(World world, Plan plan, LifeLaws laws, Seeded random) {
         this.world = world;
         this.plan = plan;
         this.laws = laws;
@@ -50,7 +95,7 @@ final class Lives {
     }
 
     void start() {
-        world.time.afterMillis(random.between(1, 2L * plan.everyMillis()), () -> {
+        afterMillis(1, 2 * plan.everyMillis(), () -> {
             if (!over) {
                 strike();
                 start();
@@ -59,29 +104,38 @@ final class Lives {
         world.time.afterMillis(COPY_PAUSE_MILLIS, this::save);
     }
 
-    /** Backups are made now and then. */
+    private void afterMillis(int least, int most, Runnable action) {
+        world.time.afterMillis(random.between((long) least, most), action);
+    }
+
+    /** Copies the disk of some node. */
     private void save() {
         SimNode node = random.pick(world.nodes);
         if (!over
                 && !node.isAbsent()
                 && node.process() != null
                 && !node.process().isJoining()) {
-            Deque<Saved> kept = saved.computeIfAbsent(node.index, first -> new ArrayDeque<>());
-            kept.addFirst(new Saved(node.id, node.store().copy()));
+            Deque<SimNode.Aside> kept = saved.computeIfAbsent(node.index, first -> new ArrayDeque<>());
+            kept.addFirst(copyOf(node));
             if (kept.size() > SAVED_MAX) {
                 kept.removeLast();
             }
         }
     }
 
+    private static SimNode.Aside copyOf(SimNode node) {
+        return new SimNode.Aside(node.id, node.store().copy());
+    }
+
     private void strike() {
-        if (!isSettled()) {
+        doubtful.removeIf(id -> world.nodes.stream().noneMatch(node -> !node.isAbsent() && node.id.equals(id)));
+        if (!doubtful.isEmpty() || !isSound()) {
             return;
         }
-        Optional<LifePlan.Kind> kind = plan.pick(random);
+        int kind = random.weighted(plan.weights());
         List<SimNode> members = members();
-        if (kind.isPresent() && members.size() > 1) {
-            strike(kind.get(), random.pick(members));
+        if (kind >= 0 && members.size() > 1) {
+            strike(KINDS.get(kind), random.pick(members));
         }
     }
 
@@ -91,35 +145,29 @@ final class Lives {
                 .toList();
     }
 
-    private boolean isSettled() {
-        doubtful.removeIf(id -> world.nodes.stream().noneMatch(node -> !node.isAbsent() && node.id.equals(id)));
-        return doubtful.isEmpty() && isSound();
+    private List<SimNode> othersThan(SimNode node) {
+        return members().stream().filter(other -> other != node).toList();
     }
 
-    /** Whether all that there are run, are whole, and agree on who there is; no two of them are the same replica. */
+    /** Whether all members run and are whole, agree on the members, and have different replica ids. */
     boolean isSound() {
-        long replicas = members().stream().map(node -> node.id).distinct().count();
+        List<SimNode> members = members();
+        Set<ReplicaId> ids = members.stream().map(node -> node.id).collect(Collectors.toSet());
         return lost.isEmpty()
-                && replicas == members().size()
-                && members().stream().allMatch(this::isWhole)
-                && agree();
+                && ids.size() == members.size()
+                && members.stream()
+                        .allMatch(node -> isWhole(node)
+                                && node.process().members().active().equals(ids));
     }
 
-    private boolean isWhole(SimNode node) {
+    private static boolean isWhole(SimNode node) {
         return node.process() != null
                 && node.process().storeWorks()
                 && !node.process().isJoining()
-                && !node.process().isRetaking();
+                && node.asides().isEmpty();
     }
 
-    private boolean agree() {
-        Set<ReplicaId> there = new HashSet<>();
-        members().forEach(node -> there.add(node.id));
-        return members().stream()
-                .allMatch(node -> node.process().members().active().equals(there));
-    }
-
-    private void strike(LifePlan.Kind kind, SimNode node) {
+    private void strike(Kind kind, SimNode node) {
         world.story.tell(LawBroken.ANY, () -> kind + " " + node.id);
         if (random.coin()) {
             isolate(node);
@@ -135,20 +183,26 @@ final class Lives {
         }
     }
 
-    /** It takes taps that nobody else hears of, or only some. */
+    /** Cuts the node off from some or all others for a while, so that few or no peers hear of its taps. */
     private void isolate(SimNode node) {
         boolean fromAll = random.coin();
         world.nodes.stream()
                 .filter(other -> fromAll || random.coin())
                 .forEach(other -> world.network.cuts.cutBoth(node.index, other.index));
-        world.time.afterMillis(
-                random.between(100, ISOLATED_MAX_MILLIS),
-                () -> world.nodes.forEach(other -> world.network.cuts.heal(node.index, other.index)));
+        afterMillis(100, ISOLATED_MAX_MILLIS, () -> heal(node, world.nodes));
     }
 
-    /** With two left at least, so that one of them can seed the other. */
+    private void cut(SimNode node, List<SimNode> others) {
+        others.forEach(other -> world.network.cuts.cutBoth(node.index, other.index));
+    }
+
+    private void heal(SimNode node, List<SimNode> others) {
+        others.forEach(other -> world.network.cuts.heal(node.index, other.index));
+    }
+
+    /** Two other members must remain, so that one can give the retired node its data. */
     private void retire(SimNode node) {
-        List<SimNode> others = members().stream().filter(other -> other != node).toList();
+        List<SimNode> others = othersThan(node);
         if (others.size() > 1) {
             world.figures.increment(Figure.RETIRED);
             random.pick(others).process().retire(node.id);
@@ -158,14 +212,14 @@ final class Lives {
 
     private void lose(SimNode node) {
         world.figures.increment(Figure.LOST);
-        // Who has started over and not joined yet has told nobody that its former life is over.
+        // A node that has started over and has not joined yet has told nobody that its former life is over.
         node.asides().forEach(former -> lost.add(former.id()));
         laws.destroy(node::vanish);
         lost.add(node.id);
-        world.time.afterMillis(random.between(1, 2_000), this::retireLost);
+        afterMillis(1, 2_000, this::retireLost);
         if (random.coin()) {
-            world.time.afterMillis(random.between(1, 3_000), () -> {
-                // A copy may stand there by then.
+            afterMillis(1, 3_000, () -> {
+                // Meanwhile a copied disk may have taken the place.
                 if (node.isAbsent()) {
                     node.arrive();
                     node.boot();
@@ -174,38 +228,38 @@ final class Lives {
         }
     }
 
-    /** What they had between them only the one that is retired has left. */
     private void loseAndRetire(SimNode node) {
-        List<SimNode> others = members().stream().filter(other -> other != node).toList();
+        List<SimNode> others = othersThan(node);
         if (others.size() < 2) {
             return;
         }
         SimNode second = random.pick(others);
         List<SimNode> rest = others.stream().filter(other -> other != second).toList();
-        List<SimNode> pair = List.of(node, second);
         ReplicaId id = node.id;
         doubtful.add(id);
-        pair.forEach(one -> rest.forEach(other -> world.network.cuts.cutBoth(one.index, other.index)));
-        world.time.afterMillis(random.between(200, 1_500), () -> {
+        cut(node, rest);
+        cut(second, rest);
+        afterMillis(200, 1_500, () -> {
             if (!over) {
                 world.figures.increment(Figure.RETIRED);
                 lose(second);
                 lost.add(id);
                 retireLost();
             }
-            world.time.afterMillis(
-                    random.between(500, ISOLATED_MAX_MILLIS),
-                    () -> pair.forEach(one -> rest.forEach(other -> world.network.cuts.heal(one.index, other.index))));
+            afterMillis(500, ISOLATED_MAX_MILLIS, () -> {
+                heal(node, rest);
+                heal(second, rest);
+            });
         });
     }
 
+    /** Retires the lost replicas, again and again until every member knows it. */
     private void retireLost() {
-        Optional<SimNode> asked = members().stream()
-                .filter(this::isWhole)
-                .filter(node -> !node.process().members().isRetired(node.id))
-                .findFirst();
-        asked.ifPresent(node -> lost.forEach(id -> node.process().retire(id)));
-        // Whoever has heard of it may be lost next.
+        members().stream()
+                .filter(node -> isWhole(node) && !node.process().members().isRetired(node.id))
+                .findFirst()
+                .ifPresent(node -> lost.forEach(id -> node.process().retire(id)));
+        // A member that knows it may be the next one to be lost.
         lost.removeIf(id -> members().stream()
                 .allMatch(node ->
                         node.process() != null && node.process().members().isRetired(id)));
@@ -214,14 +268,13 @@ final class Lives {
         }
     }
 
-    /** One of the copies that were made of a node's disk. */
-    private Optional<Saved> saved(SimNode node) {
-        List<Saved> kept = List.copyOf(saved.getOrDefault(node.index, new ArrayDeque<>()));
+    private Optional<SimNode.Aside> saved(SimNode node) {
+        List<SimNode.Aside> kept = List.copyOf(saved.getOrDefault(node.index, new ArrayDeque<>()));
         return kept.isEmpty() ? Optional.empty() : Optional.of(random.pick(kept));
     }
 
-    /** Only within one life: an older one would be known to be retired. */
-    private void rollBack(SimNode node, Saved disk) {
+    /** Only with a disk of the same life: the cluster knows that older lives are retired. */
+    private void rollBack(SimNode node, SimNode.Aside disk) {
         if (!disk.id().equals(node.id)) {
             return;
         }
@@ -229,29 +282,29 @@ final class Lives {
         node.crash(node.store().unsynced(), true);
         laws.destroy(() -> node.replaceStore(disk.store().copy()));
         doubtful.add(node.id);
-        world.time.afterMillis(random.between(1, 1_000), node::boot);
+        afterMillis(1, 1_000, node::boot);
         if (random.chance(LOST_THEN_PERCENT)) {
-            world.time.afterMillis(random.between(500, 4_000), () -> loseForked(node, disk.id()));
+            afterMillis(500, 4_000, () -> loseForked(node, disk.id()));
         }
     }
 
     private void fork(SimNode node) {
-        List<SimNode> others = members().stream().filter(other -> other != node).toList();
+        List<SimNode> others = othersThan(node);
         if (others.size() < 2) {
             return;
         }
         SimNode first = random.pick(others);
         List<SimNode> rest = others.stream().filter(other -> other != first).toList();
-        Saved disk = new Saved(node.id, node.store().copy());
+        SimNode.Aside disk = copyOf(node);
         doubtful.add(node.id);
-        rest.forEach(other -> world.network.cuts.cutBoth(node.index, other.index));
-        world.time.afterMillis(random.between(200, 1_500), () -> {
-            rest.forEach(other -> world.network.cuts.heal(node.index, other.index));
+        cut(node, rest);
+        afterMillis(200, 1_500, () -> {
+            heal(node, rest);
             if (node.process() != null && node.id.equals(disk.id())) {
                 world.network.cuts.cutBoth(node.index, first.index);
                 rollBack(node, disk);
                 boolean onlyOne = rest.size() == 1 && random.coin();
-                world.time.afterMillis(random.between(500, ISOLATED_MAX_MILLIS), () -> {
+                afterMillis(500, ISOLATED_MAX_MILLIS, () -> {
                     if (onlyOne) {
                         loseForked(rest.get(0), rest.get(0).id);
                     }
@@ -261,7 +314,7 @@ final class Lives {
         });
     }
 
-    /** What was written since a fork nobody else has, or only the one that wrote it. */
+    /** Destroys a disk that may be the only one with a branch of a forked log. */
     private void loseForked(SimNode node, ReplicaId id) {
         if (!over && !node.isAbsent() && node.id.equals(id) && members().size() > 2) {
             world.story.tell(LawBroken.ANY, () -> "LOSE, forked " + id);
@@ -269,7 +322,7 @@ final class Lives {
         }
     }
 
-    private void restore(SimNode node, Saved disk) {
+    private void restore(SimNode node, SimNode.Aside disk) {
         world.figures.increment(Figure.RESTORED);
         ReplicaId gone = node.id;
         node.crash(node.store().unsynced(), true);
@@ -279,14 +332,14 @@ final class Lives {
         });
         if (!gone.equals(disk.id())) {
             lost.add(gone);
-            world.time.afterMillis(random.between(1, 1_000), this::retireLost);
+            afterMillis(1, 1_000, this::retireLost);
         }
-        world.time.afterMillis(random.between(1, 1_000), node::boot);
+        afterMillis(1, 1_000, node::boot);
     }
 
     private Optional<SimNode> spare() {
         return world.nodes.stream()
-                .filter(node -> node.index >= world.nodes.size() - plan.spares())
+                .skip(world.nodes.size() - plan.spares())
                 .filter(SimNode::isAbsent)
                 .findFirst();
     }
@@ -295,48 +348,45 @@ final class Lives {
         world.figures.increment(Figure.COPIED);
         spare.arriveWith(node.store().copy(), node.id);
         doubtful.add(node.id);
-        world.time.afterMillis(random.between(1, 1_000), spare::boot);
+        afterMillis(1, 1_000, spare::boot);
     }
 
-    /** A replica has learned that it must not go on. */
+    /** A process has learned that its replica must not go on. The node starts over. */
     void doubted(SimProcess process, String why) {
         SimNode node = process.node;
-        world.time.afterMillis(random.between(0, 20), () -> {
+        afterMillis(0, 20, () -> {
             if (node.process() == process) {
                 world.figures.increment(Figure.STARTED_OVER);
                 world.story.tell(node.index, () -> "must not go on: " + why);
                 node.crash();
                 node.startOver();
-                world.time.afterMillis(random.between(1, 500), node::boot);
+                afterMillis(1, 500, node::boot);
             }
         });
     }
 
-    void retook(SimNode node, Unsent.Tap tap, TapResult result) {
+    void retook(SimNode node, LostTaps.Tap tap, TapResult result) {
         laws.retook(node, tap, result);
     }
 
-    void unjudged(List<Unsent.Unjudged> records, Set<EdgeKey> keys) {
-        if (!records.isEmpty()) {
-            laws.unjudged(keys);
-        }
+    void unjudged(Set<RegisterKey> keys) {
+        laws.unjudged(keys);
     }
 
-    /** For a person. */
+    /** For a failure's report. */
     String state() {
         StringBuilder state = new StringBuilder("doubtful " + doubtful + ", lost " + lost + "; ");
-        members()
-                .forEach(node -> state.append(node.id)
-                        .append(node.process() == null ? " down" : isWhole(node) ? " whole" : " not whole")
-                        .append(
-                                node.process() == null
-                                        ? ""
-                                        : " " + node.process().members())
-                        .append("; "));
+        for (SimNode node : members()) {
+            state.append(node.id).append(isWhole(node) ? " whole" : " not whole");
+            if (node.process() != null) {
+                state.append(' ').append(node.process().members());
+            }
+            state.append("; ");
+        }
         return state.toString();
     }
 
-    /** Nothing more happens to disks. */
+    /** No disk fails any more. */
     void heal() {
         over = true;
     }

@@ -5,18 +5,18 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.ShardState;
-import dev.likewise.replication.replica.Beginning;
 import dev.likewise.replication.replica.BrokenRule;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Replica;
+import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.Unsent;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardState;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -24,9 +24,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** One rule broken on purpose, to see that the laws notice: in the replica, or in the driver around it. */
+/**
+ * A rule that is broken on purpose, in the replica or in the driver around it. Each mutation names where the laws must notice
+ * it: within a number of seeds, or in a scenario.
+ */
 enum Mutation {
-    /** Production as it is. */
+    /** No rule is broken. */
     NONE(null),
     NO_CORRECTION(BrokenRule.NO_CORRECTION),
     CORRECTION_UNTOLD(BrokenRule.CORRECTION_UNTOLD),
@@ -55,14 +58,14 @@ enum Mutation {
     DIGEST_OF_ANY_V(BrokenRule.DIGEST_OF_ANY_V),
     LANE_STORED(BrokenRule.LANE_STORED),
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED),
-    /** Another's column is written into the own one as well. */
+    /** The column of another replica is merged into the own column as well. */
     OWN_COLUMN_OVERWRITTEN(null) {
         @Override
         Outcome outcome(Outcome outcome, ReplicaId self) {
             return with(outcome, commit -> overwritten(commit, self));
         }
     },
-    /** V moves, but the record and what it says are not written. */
+    /** V moves, but the record and its rows are not written. */
     POSITION_WITHOUT_RECORD(null) {
         @Override
         Outcome outcome(Outcome outcome, ReplicaId self) {
@@ -76,7 +79,7 @@ enum Mutation {
             return withSends(outcome, send -> false, List.of());
         }
     },
-    /** Applied records are acknowledged before they are durable. */
+    /** Records are acknowledged before they are durable. */
     ACK_BEFORE_DURABLE(null) {
         @Override
         Outcome releasedEarly(Outcome outcome, Consumer<Outcome> release) {
@@ -85,11 +88,11 @@ enum Mutation {
             return withSends(outcome, isAck.negate(), outcome.replies());
         }
     },
-    /** The count lane says what is not durable. */
+    /** Columns travel ahead before they are durable. */
     LANE_BEFORE_DURABLE(null) {
         @Override
         Outcome releasedEarly(Outcome outcome, Consumer<Outcome> release) {
-            Predicate<Outcome.Send> isLane = send -> send.message() instanceof Message.Lane;
+            Predicate<Outcome.Send> isLane = send -> send.message() instanceof Message.CountLane;
             if (outcome.sends().stream().noneMatch(isLane)) {
                 return outcome;
             }
@@ -97,7 +100,7 @@ enum Mutation {
             return withSends(outcome, isLane.negate(), outcome.replies());
         }
     },
-    /** Consumers of events are shown what is not durable. */
+    /** Consumers of the change feed see events that are not durable. */
     FEED_BEFORE_DURABLE(null) {
         @Override
         long feedEnd(SimNode node, int shard) {
@@ -107,21 +110,10 @@ enum Mutation {
     WINDOW_IGNORED(null) {
         @Override
         ReplicaSettings settings(ReplicaSettings right) {
-            return new ReplicaSettings(
-                    right.maxClockDriftMicros(),
-                    1 << 20,
-                    right.pullBytes(),
-                    right.relayGraceMillis(),
-                    right.resendMillis(),
-                    right.recordBytes(),
-                    right.retention(),
-                    right.purge(),
-                    right.snapshots(),
-                    right.lane(),
-                    right.digestMillis());
+            return with(right, 1 << 20, right.relayGraceMillis(), right.resendMillis());
         }
     },
-    /** Says that it is complete up to its running clock, which is not on disk. */
+    /** A shard promises to be complete up to its running clock, which is not on disk. */
     PROMISE_NOT_WRITTEN(null) {
         @Override
         Outcome outcome(Outcome outcome, ReplicaId self) {
@@ -155,38 +147,16 @@ enum Mutation {
     NO_RESEND(null, 100) {
         @Override
         ReplicaSettings settings(ReplicaSettings right) {
-            return new ReplicaSettings(
-                    right.maxClockDriftMicros(),
-                    right.windowBytes(),
-                    right.pullBytes(),
-                    right.relayGraceMillis(),
-                    NEVER,
-                    right.recordBytes(),
-                    right.retention(),
-                    right.purge(),
-                    right.snapshots(),
-                    right.lane(),
-                    right.digestMillis());
+            return with(right, right.windowBytes(), right.relayGraceMillis(), NEVER);
         }
     },
     NO_RELAY(null) {
         @Override
         ReplicaSettings settings(ReplicaSettings right) {
-            return new ReplicaSettings(
-                    right.maxClockDriftMicros(),
-                    right.windowBytes(),
-                    right.pullBytes(),
-                    NEVER,
-                    right.resendMillis(),
-                    right.recordBytes(),
-                    right.retention(),
-                    right.purge(),
-                    right.snapshots(),
-                    right.lane(),
-                    right.digestMillis());
+            return with(right, right.windowBytes(), NEVER, right.resendMillis());
         }
     },
-    /** A replica made again after a failed write is not told which links stand. */
+    /** After a failed write the new replica does not hear which links are up. */
     PEERS_FORGOTTEN(null, 100) {
         @Override
         List<Input> firstInputs(List<Input> inputs) {
@@ -196,7 +166,7 @@ enum Mutation {
         }
     },
 
-    // What shows only where disks are lost and replicas retired.
+    // The laws notice these only where disks are lost and replicas retired.
 
     OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, Course.LIVES, 100, ""),
     RETIRED_COLUMN_TAKEN(BrokenRule.RETIRED_COLUMN_TAKEN, Course.LIVES),
@@ -206,17 +176,17 @@ enum Mutation {
     SHARED_WITH_ONE(BrokenRule.SHARED_WITH_ONE, "branch-that-only-a-lost-disk-had-too"),
     BRANCH_LEFT_BEHIND(BrokenRule.BRANCH_LEFT_BEHIND, "branch-behind-a-snapshot"),
     TAKEN_AGAIN_OVER_NEWER(BrokenRule.TAKEN_AGAIN_OVER_NEWER, Course.LIVES),
-    /** Nobody looks into the store that was set aside. */
+    /** The taps in a store that was set aside are not recovered. */
     NOTHING_TAKEN_AGAIN(null, Course.LIVES) {
         @Override
-        Unsent unsent(ShardReader old, ReplicaId whose, ShardReader fresh, ShardState seeded) {
-            return new Unsent(old, whose, fresh, old.state());
+        LostTaps unsent(ShardReader old, ReplicaId whose, ShardReader fresh, ShardState seeded) {
+            return new LostTaps(old, whose, fresh, old.state());
         }
     };
 
     private static final long NEVER = 1L << 40;
 
-    /** Within how many seeds most are noticed, from 1. */
+    /** The laws must notice most mutations within the seeds from 1 to this one. */
     static final long SEEDS = 40;
 
     private final BrokenRule rule;
@@ -236,7 +206,7 @@ enum Mutation {
         this(rule, course, SEEDS, "");
     }
 
-    /** One that chance meets too seldom: a story shows it. */
+    /** A mutation that random schedules show too seldom. */
     Mutation(BrokenRule rule, String scenario) {
         this(rule, Course.SOUND_DISKS, 0, scenario);
     }
@@ -248,22 +218,22 @@ enum Mutation {
         this.scenario = scenario;
     }
 
-    /** The name of the scenario that has to notice it, empty where seeds have to. */
+    /** The scenario that must notice the mutation; empty if seeds must. */
     String scenario() {
         return scenario;
     }
 
-    /** As what schedules the seeds are played. */
+    /** The kind of schedules that must notice the mutation. */
     Course course() {
         return course;
     }
 
-    /** Within how many seeds, from 1, it has to be noticed. */
+    /** The laws must notice the mutation within the seeds from 1 to this one; 0 if a scenario must. */
     long seeds() {
         return seeds;
     }
 
-    /** A replica with the rule broken, if it is one of the replica's. */
+    /** A replica. If the broken rule is one of the replica's, it breaks it. */
     final Replica replica(
             ReplicaSettings right,
             ReplicaId self,
@@ -277,33 +247,48 @@ enum Mutation {
                 : rule.replica(settings, self, shard, members, store, beginning);
     }
 
-    /** What only a store has that was set aside, looked for with the rule broken. */
-    Unsent unsent(ShardReader old, ReplicaId whose, ShardReader fresh, ShardState seeded) {
-        return new Unsent(old, whose, fresh, seeded);
+    /** The taps that only a store that was set aside holds. */
+    LostTaps unsent(ShardReader old, ReplicaId whose, ShardReader fresh, ShardState seeded) {
+        return new LostTaps(old, whose, fresh, seeded);
     }
 
     ReplicaSettings settings(ReplicaSettings right) {
         return right;
     }
 
-    /** How much of a shard's own log consumers of events are shown. */
+    /** The last own record of a shard that consumers of the change feed see. */
     long feedEnd(SimNode node, int shard) {
         return node.process().view(shard).applied().seq(node.id);
     }
 
-    /** What a replica gets first that was made again. */
+    /** The first inputs of a replica that was made again. */
     List<Input> firstInputs(List<Input> inputs) {
         return List.copyOf(inputs);
     }
 
-    /** What comes of a step, as the broken driver takes it. */
+    /** The outcome of a step, as a broken driver handles it. */
     Outcome outcome(Outcome outcome, ReplicaId self) {
         return outcome;
     }
 
-    /** Releases what a broken driver releases right after the commit; returns what is left for after the sync. */
+    /** Releases the effects that a broken driver releases right after the commit; returns the others. */
     Outcome releasedEarly(Outcome outcome, Consumer<Outcome> release) {
         return outcome;
+    }
+
+    private static ReplicaSettings with(ReplicaSettings right, int window, long relayGrace, long resend) {
+        return new ReplicaSettings(
+                right.maxClockDriftMicros(),
+                window,
+                right.pullBytes(),
+                relayGrace,
+                resend,
+                right.recordBytes(),
+                right.retention(),
+                right.purge(),
+                right.snapshots(),
+                right.lane(),
+                right.digestMillis());
     }
 
     private static Outcome with(Outcome outcome, UnaryOperator<Commit> change) {
@@ -343,7 +328,7 @@ enum Mutation {
         });
         return new Commit(
                 commit.shard(),
-                commit.edges(),
+                commit.registers(),
                 columns,
                 commit.records(),
                 commit.trims(),

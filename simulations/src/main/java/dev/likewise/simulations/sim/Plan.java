@@ -2,67 +2,108 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 
 /**
- * What one schedule is made of, apart from chance.
+ * The parameters of one schedule. Chance decides the rest.
  *
- * @param founders how many nodes there are from the start, from 1
- * @param joiners how many come in the middle, with nothing, and join through one of them
+ * @param founders nodes that run from the start, at least 1
+ * @param joiners nodes that join later with an empty disk
  * @param placement shards and spread
- * @param replicas limits of the replicas, small, so that they are met
+ * @param replicas limits of the replicas; small, so that a schedule reaches them
  * @param links heartbeats and time limits
  * @param driver how long the parts of a node take
  * @param network how messages travel
  * @param work what users do
- * @param faults what goes wrong, how often
- * @param safetyMillis how long faults last
+ * @param faults which faults come, and how often
+ * @param safetyMillis how long faults last, in virtual milliseconds
  */
 record Plan(
         int founders,
         int joiners,
         ShardPlacement placement,
         ReplicaSettings replicas,
-        LinkPlan links,
-        DriverPlan driver,
-        NetworkPlan network,
-        WorkPlan work,
+        Links links,
+        Driver driver,
+        Network network,
+        Work work,
         FaultPlan faults,
         long safetyMillis) {
+    private static final int DAY_MILLIS = 86_400_000;
 
-    /** The schedule of a seed: each part and each weight drawn anew, so that no two seeds are alike. */
+    /** The plan of a seed. Every part is drawn anew, so that no two seeds are alike. */
     static Plan draw(Seeded random) {
         int shards = random.pick(1, 1, 2, 3);
         long safety = random.pick(1_500, 3_000, 6_000, 10_000);
-        DriverPlan driver = DriverPlan.draw(random);
+        Driver driver = Driver.draw(random);
         return new Plan(
                 random.pick(2, 2, 3, 3, 4, 5),
                 random.pick(0, 0, 1, 1, 2),
                 new ShardPlacement(shards, random.between(1, shards)),
-                ReplicaPlan.draw(random, driver),
-                LinkPlan.draw(random),
+                drawReplicas(random, driver),
+                Links.draw(random),
                 driver,
-                NetworkPlan.draw(random),
-                WorkPlan.draw(random, safety),
+                Network.draw(random),
+                Work.draw(random, safety),
                 FaultPlan.draw(random),
                 safety);
     }
 
-    /** A small calm cluster for a directed scenario: nothing goes wrong that the scenario does not do. */
+    /** A small cluster for a scenario, in which nothing fails but what the scenario breaks. */
     static Plan calm(int nodes) {
         return new Plan(
                 nodes,
                 0,
                 new ShardPlacement(1, 1),
                 new ReplicaSettings(500_000, 4_000, 4_000, 300, 300, 400),
-                LinkPlan.QUICK,
-                DriverPlan.QUICK,
-                NetworkPlan.CALM,
-                WorkPlan.NONE,
+                Links.QUICK,
+                Driver.QUICK,
+                Network.CALM,
+                Work.NONE,
                 FaultPlan.NONE,
                 0);
     }
 
-    /** All nodes that will ever be there. */
+    /** Small limits, so that windows close, logs are trimmed and tombstones are purged within seconds. */
+    private static ReplicaSettings drawReplicas(Seeded random, Driver driver) {
+        return new ReplicaSettings(
+                1_000L * random.pick(0, 50, 500, 500),
+                random.pick(1, 200, 600, 4_000, 1 << 16),
+                random.pick(1, 150, 500, 1 << 16),
+                random.pick(100, 300, 1_000, 2_000),
+                random.pick(100, 300, 1_000, 2_000),
+                random.pick(1, 100, 400, 1 << 16),
+                new RetentionSettings(
+                        random.pick(0, 300, 2_000, 1 << 20),
+                        random.pick(0, 300, 2_000, 1 << 20),
+                        random.pick(0, 0, 500, 1 << 20),
+                        random.pick(0, 0, 1_000, 1 << 20),
+                        random.pick(20, 100, 500, 10_000)),
+                random.chance(20)
+                        ? PurgeSettings.STANDARD
+                        : new PurgeSettings(
+                                1_000L * random.pick(0, 0, 50, 500, 3_000),
+                                random.pick(20, 100, 500),
+                                random.pick(1, 3, 500)),
+                // A receiver does not give up a source before the source can have answered.
+                new SnapshotSettings(
+                        random.pick(1, 1, 3, 1_000),
+                        random.pick(1, 2, 8),
+                        random.pick(100, 300, 1_000),
+                        Math.max(4 * driver.exchangeMillis(), random.pick(300, 1_000, 5_000)),
+                        random.pick(1, 2, 4)),
+                new CountLaneSettings(
+                        random.pick(1, 20, 100),
+                        random.pick(1, 3, 2_000),
+                        random.pick(1, 5, 50_000),
+                        random.pick(1, 1_000, 100_000)),
+                random.pick(50, 300, 1_000, DAY_MILLIS));
+    }
+
+    /** All nodes, those that join later too. */
     int nodes() {
         return founders + joiners;
     }
@@ -83,15 +124,15 @@ record Plan(
         return new Plan(founders, joiners, placement, other, links, driver, network, work, faults, safetyMillis);
     }
 
-    Plan with(NetworkPlan other) {
+    Plan with(Network other) {
         return new Plan(founders, joiners, placement, replicas, links, driver, other, work, faults, safetyMillis);
     }
 
-    Plan with(DriverPlan other) {
+    Plan with(Driver other) {
         return new Plan(founders, joiners, placement, replicas, links, other, network, work, faults, safetyMillis);
     }
 
-    Plan with(WorkPlan other, long millis) {
+    Plan with(Work other, long millis) {
         return new Plan(founders, joiners, placement, replicas, links, driver, network, other, faults, millis);
     }
 
@@ -100,32 +141,173 @@ record Plan(
     }
 
     /**
-     * Within how many virtual milliseconds after the heal all must be equal: dead links are noticed and dialled again,
-     * lost records sent again after the longest pause, gaps pulled, and then each record that may be missing costs one
-     * exchange, if the window is no larger. Where logs were trimmed, snapshots come one after the other, row by row at
-     * worst, and a source may be found dead or busy a few times.
+     * The longest time, in virtual milliseconds, that the cluster may take to converge after the heal. Nodes notice dead
+     * links and dial again, send lost records again and pull gaps. Then each missing record costs one exchange, if the
+     * window holds no more. Where logs are trimmed, snapshots follow one after the other, at worst one row a chunk, and a
+     * source may be dead or busy a few times.
      */
     long healMillis(long records) {
         return 2_000
                 + 3 * (links.timeoutMillis() + links.redialMaxMillis())
                 + 20 * replicas.resendMillis()
                 + 10 * replicas.relayGraceMillis()
-                + snapshotsMillis()
+                + 3L * nodes() * replicas.snapshots().giveUpMillis()
                 + 3 * driver.exchangeMillis() * records;
-    }
-
-    private long snapshotsMillis() {
-        return 3L * nodes() * replicas.snapshots().giveUpMillis();
     }
 
     @Override
     public String toString() {
         return founders + " nodes, " + joiners + " more later, " + placement.shards() + " shards, spread "
-                + placement.spread() + ", " + safetyMillis
-                + " ms, window " + replicas.windowBytes() + " B, pull " + replicas.pullBytes() + " B, record "
-                + replicas.recordBytes() + " B, grace " + replicas.relayGraceMillis() + " ms, resend "
-                + replicas.resendMillis() + " ms, drift " + replicas.maxClockDriftMicros() + " µs, "
-                + replicas.retention() + ", " + replicas.purge() + ", " + replicas.snapshots() + ", " + links + ", "
-                + driver + ", " + network + ", " + work + ", " + faults;
+                + placement.spread() + ", " + safetyMillis + " ms, " + replicas + ", " + links + ", " + driver + ", "
+                + network + ", " + work + ", " + faults;
+    }
+
+    /**
+     * How long the parts of a node take, and how shards share a writer.
+     *
+     * @param turnMaxMicros the longest time that inputs wait for a step
+     * @param syncMaxMicros the longest time that a sync takes
+     * @param tickMillis the pause between two ticks of a shard
+     * @param oneWriter whether all shards share a writer, and so a commit
+     * @param batchMax the most inputs that one step takes
+     */
+    record Driver(int turnMaxMicros, int syncMaxMicros, int tickMillis, boolean oneWriter, int batchMax) {
+        static final Driver QUICK = new Driver(1_000, 5_000, 100, true, 64);
+
+        /** Slow steps take several inputs at once. Else ticks and heartbeats alone would be too much for the node. */
+        static Driver draw(Seeded random) {
+            int turnMaxMicros = random.pick(1, 1_000, 10_000);
+            return new Driver(
+                    turnMaxMicros,
+                    random.pick(1, 5_000, 50_000, 300_000),
+                    random.pick(100, 300, 1_000),
+                    random.coin(),
+                    turnMaxMicros == 10_000 ? random.pick(4, 4, 64) : random.pick(1, 4, 64));
+        }
+
+        /** The longest time to send a record, sync it and acknowledge it on a healed network. */
+        long exchangeMillis() {
+            long delays = 2L * 3 * Network.HEALED_DELAY_MAX_MICROS;
+            long turns = 2L * turnMaxMicros;
+            long syncs = 2L * syncMaxMicros + 2_000;
+            return 1 + (delays + turns + syncs) / 1_000;
+        }
+    }
+
+    /** Limits of the links in virtual milliseconds; see {@link dev.likewise.replication.link.GossipSettings}. */
+    record Links(
+            long heartbeatMillis, long timeoutMillis, long redialMinMillis, long redialMaxMillis, long tickMillis) {
+        static final Links QUICK = new Links(200, 1_000, 50, 500, 50);
+
+        static Links draw(Seeded random) {
+            long heartbeat = random.pick(100, 200, 500, 1_000);
+            long redialMin = random.pick(20, 100, 200);
+            return new Links(
+                    heartbeat,
+                    heartbeat * random.between(2, 5) + random.pick(1, 200),
+                    redialMin,
+                    redialMin * random.pick(1, 4, 16),
+                    random.pick(50, 100, 100));
+        }
+    }
+
+    /**
+     * How messages travel.
+     *
+     * @param ordered whether a connection keeps order and loses nothing until it breaks, as TCP does. If not, each frame
+     *     travels alone: the protocol must bear more than it meets in production
+     * @param delayMaxMicros the longest time that a frame takes; each direction has its own base delay
+     * @param lossPercent lost frames, where order is not kept
+     * @param doublePercent frames that arrive twice, where order is not kept
+     * @param bufferBytes the most bytes that wait in an ordered connection; the network drops more
+     */
+    record Network(boolean ordered, int delayMaxMicros, int lossPercent, int doublePercent, int bufferBytes) {
+        /** The longest base delay of a healed network. */
+        static final int HEALED_DELAY_MAX_MICROS = 10_000;
+
+        static final Network CALM = new Network(true, 10_000, 0, 0, 1 << 20);
+
+        static Network draw(Seeded random) {
+            return new Network(
+                    random.chance(40),
+                    random.pick(100, 10_000, 50_000, 200_000),
+                    random.pick(0, 1, 5, 20, 40),
+                    random.pick(0, 1, 10, 30),
+                    random.pick(2_000, 10_000, 1 << 20));
+        }
+
+        /**
+         * The same network without faults: connections behave like TCP. If small frames still overtook each other, a
+         * sender would have to send them again and again, and would finish only by luck.
+         */
+        Network healed() {
+            return new Network(true, Math.min(delayMaxMicros, HEALED_DELAY_MAX_MICROS), 0, 0, 1 << 20);
+        }
+    }
+
+    /**
+     * What users do.
+     *
+     * @param taps the number of taps, spread over the time of faults
+     * @param users the number of users; few, so that they collide
+     * @param posts the number of posts; few
+     * @param likePercent taps that are likes
+     * @param latePercent taps with an age
+     * @param sessionPercent taps with the version of the user's last tap
+     * @param homePercent taps in the user's own region; the others go to any region
+     * @param lostAnswerPercent answers that do not reach the user
+     * @param retryPercent unanswered taps that the user tries again, in any region
+     * @param burst the most taps that come together
+     * @param window after this many taps users go on to other pairs, because users seldom touch likes of yesterday; 0 for
+     *     never
+     */
+    record Work(
+            int taps,
+            int users,
+            int posts,
+            int likePercent,
+            int latePercent,
+            int sessionPercent,
+            int homePercent,
+            int lostAnswerPercent,
+            int retryPercent,
+            int burst,
+            int window) {
+        static final Work NONE = new Work(0, 1, 1, 50, 0, 100, 100, 0, 0, 1, 0);
+
+        static Work draw(Seeded random, long safetyMillis) {
+            return new Work(
+                    (int) Math.min(120, safetyMillis / random.pick(20, 50, 200)),
+                    random.pick(1, 2, 3, 5),
+                    random.pick(1, 1, 2, 3),
+                    random.pick(30, 55, 80),
+                    random.pick(0, 0, 10, 30),
+                    random.pick(0, 50, 100, 100),
+                    random.pick(0, 50, 90, 100),
+                    random.pick(0, 0, 10, 30),
+                    random.pick(0, 50, 100),
+                    random.pick(1, 3, 10),
+                    random.pick(0, 4, 15, 30));
+        }
+
+        Work withTaps(int others) {
+            return new Work(
+                    others,
+                    users,
+                    posts,
+                    likePercent,
+                    latePercent,
+                    sessionPercent,
+                    homePercent,
+                    lostAnswerPercent,
+                    retryPercent,
+                    burst,
+                    window);
+        }
+
+        /** Users who get every answer, and tap one after the other. */
+        Work plain() {
+            return new Work(taps, users, posts, likePercent, 0, 100, homePercent, 0, 0, 1, window);
+        }
     }
 }

@@ -1,15 +1,15 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,167 +18,154 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /**
- * When a tombstone may be forgotten, judged by what is on all disks and not by what a node has heard, and that nothing that
- * it stood against ever comes back, anywhere.
+ * When a node may purge a tombstone. The disks of all nodes decide, not what the node has heard. Afterwards nothing that the
+ * tombstone replaced may come back, at any node.
  */
 final class PurgeLaws {
+    private record Purge(int node, int shard, RegisterKey key, Stamp stamp, long carried) {}
+
     private final World world;
     private final Laws laws;
-    /** By shard, key and stamp: the nodes that have purged that tombstone and have not lost that in a crash. */
-    private final List<Map<EdgeKey, NavigableMap<Stamp, TreeSet<Integer>>>> purged = new ArrayList<>();
 
-    private record Purge(int node, int shard, EdgeKey key, Stamp stamp, long carried) {}
+    /** By shard, key and stamp: the nodes that have purged this tombstone, and did not lose the purge in a crash. */
+    private final List<Map<RegisterKey, NavigableMap<Stamp, TreeSet<Integer>>>> purged = new ArrayList<>();
 
     private final List<Purge> unsynced = new ArrayList<>();
 
     PurgeLaws(World world, Laws laws) {
         this.world = world;
         this.laws = laws;
-        for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
+        for (int shard = 0; shard < world.shards(); shard++) {
             purged.add(new HashMap<>());
         }
     }
 
-    /** Looks at what a commit erases, and that G and H move by exactly that, or by a snapshot. */
+    /** Checks all purges of a commit. The purged vector G and the horizon H rise by exactly them, or by a snapshot. */
     void committed(SimNode node, Commit commit, Expected held, boolean raises) {
         VersionVector g = held.state().purged();
         HybridTimestamp h = held.state().horizon();
-        for (EdgeWrite write : commit.edges()) {
+        for (RegisterWrite write : commit.registers()) {
             if (write.after().isNone()) {
-                purged(node, commit.shard(), write, held, raises || !StageLaws.erasesAll(commit));
-                Edge edge = write.before().edge();
+                purged(node, commit.shard(), write, held, raises || !CommitLaws.erasesStage(commit));
+                Stamp stamp = write.before().register().stamp();
                 LogPosition position = new LogPosition(write.before().tombstoneSeq(), 0);
-                g = VersionVector.merge(g, VersionVector.EMPTY.with(edge.stamp().replica(), position));
-                h = HybridTimestamp.max(h, edge.stamp().time());
+                g = VersionVector.merge(g, VersionVector.EMPTY.with(stamp.replica(), position));
+                h = HybridTimestamp.max(h, stamp.time());
             }
         }
         if (raises) {
             g = VersionVector.merge(g, held.head().purged());
             h = HybridTimestamp.max(h, held.head().horizon());
         }
-        boolean exact =
-                commit.state().purged().equals(g) && commit.state().horizon().equals(h);
-        VersionVector expected = g;
-        require(
-                exact,
-                "G and H are raised by what is purged, in the same commit",
-                node,
-                commit.shard(),
-                () -> "G " + Format.vector(commit.state().purged()) + ", expected " + Format.vector(expected));
+        if (!commit.state().purged().equals(g) || !commit.state().horizon().equals(h)) {
+            throw new LawBroken(
+                    "G and H are raised by what is purged, in the same commit",
+                    node,
+                    commit.shard(),
+                    "G " + Story.vector(commit.state().purged()) + ", expected " + Story.vector(g));
+        }
     }
 
-    private void purged(SimNode node, int shard, EdgeWrite write, Expected held, boolean keepsStage) {
-        VersionVector commitV = held.state().applied();
-        Edge edge = write.before().edge();
+    private void purged(SimNode node, int shard, RegisterWrite write, Expected held, boolean keepsStage) {
+        Register register = write.before().register();
+        Stamp stamp = register.stamp();
         world.figures.increment(Figure.PURGES);
         world.story.tell(
-                node.index, shard, () -> "purges " + Format.key(write.key()) + " " + Format.register(write.before()));
-        require(
-                edge.isTombstone() && edge.credits().isEmpty(),
-                "only a tombstone without credits is purged",
-                node,
-                shard,
-                write::toString);
-        require(
-                held.state().clock().micros() - world.plan.replicas().purge().ageMicros()
-                        > edge.stamp().time().micros(),
-                "a tombstone is purged only when no late tap can come before it",
-                node,
-                shard,
-                () -> Format.register(write.before()) + ", clock "
-                        + Format.time(held.state().clock()));
-        require(
-                !(keepsStage && held.staged().isPresent()) && !(node.isJoining() && held.isEmpty()),
-                "nothing is purged from the asking for a snapshot to its end",
-                node,
-                shard,
-                write::toString);
+                node.index, shard, () -> "purges " + Story.key(write.key()) + " " + Story.register(write.before()));
+        if (!register.isTombstone() || !register.credits().isEmpty()) {
+            throw new LawBroken("only a tombstone without credits is purged", node, shard, write.toString());
+        }
+        HybridTimestamp clock = held.state().clock();
+        if (clock.micros() - world.plan.replicas().purge().ageMicros()
+                <= stamp.time().micros()) {
+            throw new LawBroken(
+                    "a tombstone is purged only when no late tap can come before it",
+                    node,
+                    shard,
+                    Story.register(write.before()) + ", clock " + Story.time(clock));
+        }
+        if ((keepsStage && held.staged().isPresent()) || (node.isJoining() && held.isEmpty())) {
+            throw new LawBroken(
+                    "nothing is purged from the asking for a snapshot to its end", node, shard, write.toString());
+        }
         long carried = held.stands().register(write.key()).tombstoneSeq();
         for (SimNode other : world.nodes) {
-            // The node's own records and its purge are lost together, if they are.
-            VersionVector has = other == node ? commitV : laws.durable(other, shard);
-            requireHas(node, other, shard, has, edge, carried);
+            // A crash of this node loses the purge together with its unsynced records.
+            VersionVector has = other == node ? held.state().applied() : laws.durable(other, shard);
+            // A node without any data gets a snapshot from after the tombstone.
+            boolean newcomer = other.isJoining() && has.equals(VersionVector.EMPTY);
+            if (!newcomer && has.seq(stamp.replica()) < carried) {
+                throw new LawBroken(
+                        "a tombstone is purged only when every member has it durably",
+                        node,
+                        shard,
+                        Story.register(register) + " in #" + carried + ", " + other.id.region() + " has "
+                                + Story.vector(has));
+            }
         }
         purged.get(shard)
                 .computeIfAbsent(write.key(), first -> new TreeMap<>())
-                .computeIfAbsent(edge.stamp(), first -> new TreeSet<>())
+                .computeIfAbsent(stamp, first -> new TreeSet<>())
                 .add(node.index);
-        unsynced.add(new Purge(node.index, shard, write.key(), edge.stamp(), carried));
+        unsynced.add(new Purge(node.index, shard, write.key(), stamp, carried));
     }
 
-    /** Has the tombstone's record on its disk, or has nothing at all and will get a view from after it. */
-    private void requireHas(SimNode node, SimNode other, int shard, VersionVector has, Edge edge, long carried) {
-        ReplicaId origin = edge.stamp().replica();
-        boolean newcomer = other.isJoining() && has.equals(VersionVector.EMPTY);
-        require(
-                newcomer || has.seq(origin) >= carried,
-                "a tombstone is purged only when every member has it durably",
-                node,
-                shard,
-                () -> Format.edge(edge) + " in #" + carried + ", " + other.id.region() + " has " + Format.vector(has));
-    }
-
-    /** A register is written: nothing that comes before a tombstone that somebody has purged. */
-    void accepted(SimNode node, int shard, EdgeWrite write) {
+    /** A node writes a register: it must not be older than a tombstone that any node has purged. */
+    void accepted(SimNode node, int shard, RegisterWrite write) {
         NavigableMap<Stamp, TreeSet<Integer>> tombstones = purged.get(shard).get(write.key());
-        if (tombstones != null && !tombstones.isEmpty()) {
-            Stamp last = tombstones.lastKey();
-            require(
-                    !last.isAfter(write.after().edge().stamp()),
+        if (tombstones != null
+                && !tombstones.isEmpty()
+                && tombstones.lastKey().isAfter(write.after().register().stamp())) {
+            throw new LawBroken(
                     "what stood behind a purged tombstone never comes back",
                     node,
                     shard,
-                    () -> Format.key(write.key()) + " " + Format.register(write.after()) + ", purged was one of "
-                            + last);
+                    Story.key(write.key()) + " " + Story.register(write.after()) + ", purged was one of "
+                            + tombstones.lastKey());
         }
     }
 
-    /** A register that V stands for is not there: it has to be a tombstone that was purged, with G and H over it. */
-    void requirePurged(SimNode node, int shard, EdgeKey key, Register missing, Expected held) {
-        Edge edge = missing.edge();
+    /** A register that V stands for is missing: it must be a purged tombstone that G and H cover. */
+    void requirePurged(SimNode node, int shard, RegisterKey key, StoredRegister missing, Expected held) {
+        Stamp stamp = missing.register().stamp();
         NavigableMap<Stamp, TreeSet<Integer>> tombstones = purged.get(shard).get(key);
-        boolean known = tombstones != null && tombstones.containsKey(edge.stamp());
-        boolean covered = held.state().purged().seq(edge.stamp().replica()) >= missing.tombstoneSeq()
-                && held.state().horizon().compareTo(edge.stamp().time()) >= 0;
-        require(
-                known && covered && edge.isTombstone(),
-                "a register is missing only where its tombstone was purged, and G and H say so",
-                node,
-                shard,
-                () -> Format.key(key) + " " + Format.register(missing) + (known ? ", purged" : ", never purged")
-                        + ", G " + Format.vector(held.state().purged()));
+        boolean known = tombstones != null && tombstones.containsKey(stamp);
+        boolean covered = held.state().purged().seq(stamp.replica()) >= missing.tombstoneSeq()
+                && held.state().horizon().compareTo(stamp.time()) >= 0;
+        if (!known || !covered || !missing.register().isTombstone()) {
+            throw new LawBroken(
+                    "a register is missing only where its tombstone was purged, and G and H say so",
+                    node,
+                    shard,
+                    Story.key(key) + " " + Story.register(missing) + (known ? ", purged" : ", never purged") + ", G "
+                            + Story.vector(held.state().purged()));
+        }
     }
 
-    /** What a node has purged so far is gone for good. */
+    /** The purges of a node are durable. */
     void synced(SimNode node) {
         unsynced.removeIf(purge -> purge.node() == node.index);
     }
 
-    /** A crash may have brought back what a node had purged and not synced, or even have lost the record before it. */
+    /** A crash may have undone a purge that was not synced, or may have lost the tombstone's record too. */
     void reloaded(SimNode node, int shard) {
-        unsynced.stream()
-                .filter(purge -> purge.node() == node.index && purge.shard() == shard)
-                .forEach(purge -> {
-                    Register register = node.store()
-                            .shard(shard)
-                            .registers(List.of(purge.key()))
-                            .get(0);
-                    VersionVector left = node.store().shard(shard).state().applied();
-                    boolean recordLost = left.seq(purge.stamp().replica()) < purge.carried();
-                    if (recordLost || register.edge().stamp().equals(purge.stamp())) {
-                        NavigableMap<Stamp, TreeSet<Integer>> tombstones =
-                                purged.get(shard).get(purge.key());
-                        tombstones.get(purge.stamp()).remove(node.index);
-                        tombstones.values().removeIf(TreeSet::isEmpty);
-                    }
-                });
-        unsynced.removeIf(purge -> purge.node() == node.index && purge.shard() == shard);
-    }
-
-    private void require(boolean holds, String law, SimNode node, int shard, Supplier<String> detail) {
-        laws.require(holds, law, node, shard, detail);
+        ShardReader store = node.store().shard(shard);
+        unsynced.removeIf(purge -> {
+            if (purge.node() != node.index || purge.shard() != shard) {
+                return false;
+            }
+            Stamp stored =
+                    store.registers(List.of(purge.key())).get(0).register().stamp();
+            boolean recordLost = store.state().applied().seq(purge.stamp().replica()) < purge.carried();
+            if (recordLost || stored.equals(purge.stamp())) {
+                NavigableMap<Stamp, TreeSet<Integer>> tombstones =
+                        purged.get(shard).get(purge.key());
+                tombstones.get(purge.stamp()).remove(node.index);
+                tombstones.values().removeIf(TreeSet::isEmpty);
+            }
+            return true;
+        });
     }
 }

@@ -3,7 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.List;
 
-/** Stories about tombstones that are forgotten, and what must not come back then. */
+/** Scenarios about purged tombstones, and about likes that must not come back afterwards. */
 final class PurgeScenarios {
     private static final long LIMIT_MILLIS = 20_000;
     private static final long AGE_MICROS = 200_000;
@@ -12,38 +12,39 @@ final class PurgeScenarios {
             new Scenario(
                     "purge-while-a-snapshot-is-under-way",
                     "a snapshot holds a like; its unlike arrives another way, and would be purged before the snapshot ends",
-                    ScenarioPlans.trimmedEvery(3, 5_000),
+                    Scenario.forgetful(3, 5_000),
                     PurgeScenarios::purgeUnderWay),
             new Scenario(
                     "delta-held-back-past-the-purge",
                     "a like and its unlike are held back for one region, long past the age at which tombstones go",
-                    ScenarioPlans.purged(3),
+                    Scenario.purged(3),
                     PurgeScenarios::heldBack),
             new Scenario(
                     "purged-and-liked-again",
                     "a pair is liked, unliked, purged everywhere, and liked again in another region",
-                    ScenarioPlans.forgetful(3),
+                    Scenario.forgetful(3, 50),
                     PurgeScenarios::likedAgain),
             new Scenario(
                     "late-tap-under-a-purged-unlike",
                     "a like with an age comes where its unlike was purged, and where it was not",
-                    ScenarioPlans.purged(2),
+                    Scenario.purged(2),
                     PurgeScenarios::lateTap),
             new Scenario(
                     "join-in-the-middle-of-purges",
                     "a newcomer joins while tombstones are purged on all sides, and one that it does not know yet is on its way",
-                    ScenarioPlans.forgetful(2).withJoiners(2),
+                    Scenario.forgetful(2, 50).withJoiners(2),
                     PurgeScenarios::join),
             new Scenario(
                     "newcomer-of-a-founder-that-has-not-met-all",
                     "a newcomer joins through a founder that has not met another one, which likes what is unliked here",
-                    ScenarioPlans.purged(2).withJoiners(1),
+                    Scenario.purged(2).withJoiners(1),
+                    Course.SOUND_DISKS,
                     0,
                     PurgeScenarios::notAllMet),
             new Scenario(
                     "credited-tombstone-stays",
                     "an unlike of another region's like keeps its credits and is not forgotten",
-                    ScenarioPlans.purged(2),
+                    Scenario.purged(2),
                     PurgeScenarios::credited));
 
     private PurgeScenarios() {}
@@ -52,7 +53,7 @@ final class PurgeScenarios {
         cluster.like(0, "x");
         cluster.run(400);
         cluster.isolate(2);
-        // So that node 1 trims at other times than node 0.
+        // Afterwards node 1 trims at other times than node 0.
         cluster.crash(1);
         cluster.run(1_000);
         cluster.boot(1);
@@ -73,7 +74,7 @@ final class PurgeScenarios {
                 "a view is taken",
                 LIMIT_MILLIS,
                 () -> cluster.shard(2).staged().map(staged -> staged.last()).orElse(0) > 0);
-        // The rest of the snapshot crawls, and asks again in time.
+        // The rest of the snapshot is slow, but fast enough that node 2 does not give up.
         cluster.world.network.cuts.slow(2, 0, 900_000);
         cluster.unlike(0, "x");
         cluster.heal(1, 2);
@@ -128,7 +129,7 @@ final class PurgeScenarios {
         cluster.run(100);
         cluster.unlike(0, "x");
         cluster.await("node 1 has heard of it", LIMIT_MILLIS, () -> cluster.holdsTombstone(1, "x"));
-        // Node 1 says that it has it, and hears no more of node 0.
+        // Node 1 still acknowledges the unlike, and hears nothing more from node 0.
         cluster.world.network.cuts.cut(0, 1);
         cluster.await(
                 "node 0 has purged it",
@@ -141,7 +142,7 @@ final class PurgeScenarios {
         cluster.run(500);
         cluster.require(
                 "where it is forgotten the tap counts",
-                cluster.register(0, "x").edge().present());
+                cluster.register(0, "x").register().present());
         cluster.require("where it is not it comes too late", cluster.holdsTombstone(1, "x"));
         cluster.converge();
         cluster.requireCounts(1);

@@ -1,14 +1,13 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
-import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.port.Register;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.store.ShardReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What holds when no tap is under way and everything has arrived everywhere. */
+/** What holds at rest: no tap is under way, and every record has reached every node. */
 final class RestLaws {
     private static final int ALL = LawBroken.ANY;
 
@@ -28,17 +27,16 @@ final class RestLaws {
         this.workload = workload;
     }
 
-    /** Whether nothing is under way and all V are equal, as the nodes show them. */
     boolean isAtRest() {
         return world.nodes.stream().allMatch(node -> node.process() != null) && isAtRest(world.nodes);
     }
 
-    /** As {@link #isAtRest}, of some nodes that run. */
+    /** Whether some running nodes are at rest: nothing is under way, and their applied vectors are equal. */
     boolean isAtRest(List<SimNode> nodes) {
         if (!nodes.stream().allMatch(node -> node.process().storeWorks())) {
             return false;
         }
-        for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
+        for (int shard = 0; shard < world.shards(); shard++) {
             VersionVector first = nodes.get(0).process().view(shard).applied();
             for (SimNode node : nodes) {
                 ShardView view = node.process().view(shard);
@@ -52,12 +50,16 @@ final class RestLaws {
         return workload.isIdle();
     }
 
-    /** Whether everybody has heard of everybody else's taps up to a moment of that one's clock. */
+    /**
+     * Whether each node has heard of all taps of each linked node up to a moment.
+     *
+     * @param until by node, a moment of its own clock
+     */
     boolean isFresh(List<HybridTimestamp> until) {
         for (SimNode node : world.nodes) {
             for (SimNode other : world.nodes) {
                 boolean linked = node != other && !world.network.cuts.isCut(node.index, other.index);
-                for (int shard = 0; linked && shard < world.plan.placement().shards(); shard++) {
+                for (int shard = 0; linked && shard < world.shards(); shard++) {
                     HybridTimestamp heard =
                             node.process().view(shard).heardUntil().getOrDefault(other.id, HybridTimestamp.ZERO);
                     if (heard.compareTo(until.get(other.index)) < 0) {
@@ -71,134 +73,165 @@ final class RestLaws {
 
     void check() {
         world.laws.checkAll();
-        world.laws.lane.checkRest();
-        for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
-            wholeHistory(shard);
-            equalEverywhere(shard);
-            feeds(shard);
+        for (int shard = 0; shard < world.shards(); shard++) {
+            requireWholeHistory(shard);
+            requireEqualRows(world.nodes, shard);
+            requireFeeds(shard);
         }
-        world.nodes.forEach(Holdings::requireCounts);
-        ledger();
-        wishes();
+        requireCounts(world.nodes);
+        requireWinners();
+        requireWishes();
     }
 
-    /** Everything that any disk has is in V. */
-    private void wholeHistory(int shard) {
-        for (OriginLog log : world.laws.history.logs(shard).values()) {
+    private void requireWholeHistory(int shard) {
+        for (History.Log log : world.laws.history.logs(shard)) {
             for (SimNode node : world.nodes) {
                 long seq = node.store().shard(shard).state().applied().seq(log.origin());
-                require(
-                        seq == log.length(),
-                        "at rest everybody has everything",
-                        node.index,
-                        shard,
-                        log.origin() + ": " + seq + " of " + log.length());
+                if (seq != log.length()) {
+                    throw new LawBroken(
+                            "at rest everybody has everything",
+                            node,
+                            shard,
+                            log.origin() + ": " + seq + " of " + log.length());
+                }
             }
         }
     }
 
-    /** But for tombstones without credits, which one may have purged and another not. */
-    private void equalEverywhere(int shard) {
-        NavigableMap<EdgeKey, Edge> registers = Holdings.registers(world.node(0), shard);
-        NavigableMap<Subject, PnVector> columns = columns(world.node(0), shard);
-        for (SimNode node : world.nodes) {
-            require(
-                    Holdings.registers(node, shard).equals(registers),
-                    "at rest registers are equal",
-                    node.index,
-                    shard,
-                    Holdings.registers(node, shard) + " and " + registers);
-            require(
-                    columns(node, shard).equals(columns),
-                    "at rest columns are equal",
-                    node.index,
-                    shard,
-                    columns(node, shard) + " and " + columns);
+    /** All nodes hold the same, except tombstones without credits: some nodes may have purged them, and others not. */
+    static void requireEqualRows(List<SimNode> nodes, int shard) {
+        NavigableMap<RegisterKey, Register> registers = registers(nodes.get(0), shard);
+        NavigableMap<Subject, PnVector> columns = columns(nodes.get(0), shard);
+        for (SimNode node : nodes) {
+            requireEqual("registers", node, shard, registers(node, shard), registers);
+            requireEqual("columns", node, shard, columns(node, shard), columns);
         }
+    }
+
+    private static <K, V> void requireEqual(String what, SimNode node, int shard, Map<K, V> here, Map<K, V> there) {
+        if (!here.equals(there)) {
+            Map<K, V> only = new TreeMap<>(here);
+            only.entrySet().removeAll(there.entrySet());
+            Map<K, V> missing = new TreeMap<>(there);
+            missing.entrySet().removeAll(here.entrySet());
+            throw new LawBroken(
+                    "at rest " + what + " are equal", node, shard, "has " + only + ", the first has " + missing);
+        }
+    }
+
+    /** Whether a register is a tombstone without credits. */
+    static boolean isBare(Register register) {
+        return !register.present() && register.credits().isEmpty();
+    }
+
+    private static NavigableMap<RegisterKey, Register> registers(SimNode node, int shard) {
+        NavigableMap<RegisterKey, Register> all = new TreeMap<>();
+        node.store().shard(shard).forEachRegister((key, stored) -> {
+            if (!isBare(stored.register())) {
+                all.put(key, stored.register());
+            }
+        });
+        return all;
     }
 
     private static NavigableMap<Subject, PnVector> columns(SimNode node, int shard) {
         NavigableMap<Subject, PnVector> all = new TreeMap<>();
-        node.store().shard(shard).forEachColumns(all::put);
+        node.store().shard(shard).forEachColumns((subject, vector) -> {
+            if (!vector.isEmpty()) {
+                all.put(subject, vector);
+            }
+        });
         return all;
     }
 
-    private void feeds(int shard) {
-        Map<EdgeKey, Integer> deltas = new TreeMap<>();
+    /** On each node the count of each subject, over all shards, is the number of its members. */
+    static void requireCounts(List<SimNode> nodes) {
+        for (SimNode node : nodes) {
+            Map<Subject, Long> counts = new TreeMap<>();
+            Map<Subject, Long> members = new TreeMap<>();
+            for (int shard = 0; shard < node.store().shards(); shard++) {
+                ShardReader store = node.store().shard(shard);
+                store.forEachColumns((subject, vector) -> counts.merge(subject, vector.raw(), Long::sum));
+                store.forEachRegister((key, stored) ->
+                        members.merge(key.subject(), stored.register().present() ? 1L : 0L, Long::sum));
+            }
+            members.forEach((subject, present) -> {
+                if (!counts.getOrDefault(subject, 0L).equals(present)) {
+                    throw new LawBroken(
+                            "at rest the count is the number of members",
+                            node,
+                            ALL,
+                            subject + ": count " + counts.get(subject) + ", members " + present);
+                }
+            });
+        }
+    }
+
+    private void requireFeeds(int shard) {
+        Map<RegisterKey, Integer> deltas = new TreeMap<>();
         world.laws
                 .history
                 .logs(shard)
-                .values()
-                .forEach(log -> log.feedByKey().forEach((key, delta) -> deltas.merge(key, delta, Integer::sum)));
-        NavigableMap<EdgeKey, Edge> registers = Holdings.registers(world.node(0), shard);
+                .forEach(log -> log.sumsByKey().forEach((key, delta) -> deltas.merge(key, delta, Integer::sum)));
+        NavigableMap<RegisterKey, Register> registers = registers(world.node(0), shard);
         registers.keySet().forEach(key -> deltas.putIfAbsent(key, 0));
-        deltas.forEach((key, delta) -> require(
-                delta == (registers.getOrDefault(key, Edge.NEVER).present() ? 1 : 0),
-                "at rest the deltas of all feeds sum to what is there",
-                ALL,
-                shard,
-                key + ": " + delta + " for " + Format.edge(registers.getOrDefault(key, Edge.NEVER))));
-    }
-
-    /** Of all taps that were answered, or that are on some disk all the same, the one with the highest stamp counts. */
-    private void ledger() {
-        Set<Attempt> onDisk = new HashSet<>();
-        for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
-            world.laws.history.logs(shard).values().forEach(log -> onDisk.addAll(log.taps()));
-        }
-        Map<EdgeKey, Attempt> winners = new TreeMap<>();
-        for (Attempt attempt : workload.attempts()) {
-            boolean counts =
-                    attempt.isWritten() && (attempt.state() == Attempt.State.ANSWERED || onDisk.contains(attempt));
-            if (counts) {
-                winners.merge(attempt.key, attempt, RestLaws::later);
+        deltas.forEach((key, delta) -> {
+            Register register = registers.getOrDefault(key, Register.NEVER);
+            if (delta != (register.present() ? 1 : 0)) {
+                throw new LawBroken(
+                        "at rest the deltas of all feeds sum to what is there",
+                        ALL,
+                        shard,
+                        key + ": " + delta + " for " + Story.register(register));
             }
-        }
-        winners.forEach((key, winner) -> {
-            int shard = world.plan.placement().shardOf(key);
-            Register held =
-                    world.node(0).store().shard(shard).registers(List.of(key)).get(0);
-            require(
-                    held.edge().equals(winner.result().edge())
-                            || (held.isNone() && Holdings.isBare(winner.result().edge())),
-                    "the last tap of each pair wins",
-                    ALL,
-                    shard,
-                    key + " is " + Format.edge(held.edge()) + ", last tap: " + winner);
         });
     }
 
-    private static Attempt later(Attempt a, Attempt b) {
-        Stamp first = a.result().edge().stamp();
-        return b.result().edge().stamp().isAfter(first) ? b : a;
+    /** Of each pair the tap with the highest stamp wins. Answered taps count, and all other taps in a log. */
+    private void requireWinners() {
+        Set<Attempt> inLogs = new HashSet<>();
+        for (int shard = 0; shard < world.shards(); shard++) {
+            world.laws.history.logs(shard).forEach(log -> inLogs.addAll(log.taps()));
+        }
+        Workload.winners(workload.attempts().stream()
+                        .filter(attempt -> attempt.state() == Attempt.State.ANSWERED || inLogs.contains(attempt)))
+                .forEach((key, winner) -> {
+                    Register held = held(key);
+                    Register expected = winner.result().register();
+                    if (!held.equals(expected) && !(held.isNever() && isBare(expected))) {
+                        throw new LawBroken(
+                                "the last tap of each pair wins",
+                                ALL,
+                                world.shardOf(key),
+                                key + " is " + Story.register(held) + ", last tap: " + winner);
+                    }
+                });
     }
 
-    private void wishes() {
+    private void requireWishes() {
         if (!clocksAgree()) {
             return;
         }
         workload.lastWishes().forEach((key, wish) -> {
-            int shard = world.plan.placement().shardOf(key);
-            Register held =
-                    world.node(0).store().shard(shard).registers(List.of(key)).get(0);
-            require(
-                    held.edge().present() == wish,
-                    "who carries a session along gets what was tapped last",
-                    ALL,
-                    shard,
-                    key + " is " + Format.edge(held.edge()) + ", last tap: " + (wish ? "like" : "unlike"));
+            Register held = held(key);
+            if (held.present() != wish) {
+                throw new LawBroken(
+                        "who carries a session along gets what was tapped last",
+                        ALL,
+                        world.shardOf(key),
+                        key + " is " + Story.register(held) + ", last tap: " + (wish ? "like" : "unlike"));
+            }
         });
+    }
+
+    private Register held(RegisterKey key) {
+        ShardReader store = world.node(0).store().shard(world.shardOf(key));
+        return store.registers(List.of(key)).get(0).register();
     }
 
     private boolean clocksAgree() {
         FaultPlan faults = world.plan.faults();
         return 2 * faults.skewMicros() <= world.plan.replicas().maxClockDriftMicros()
                 && faults.weight(FaultPlan.Kind.CLOCK) == 0;
-    }
-
-    private static void require(boolean holds, String law, int node, int shard, String detail) {
-        if (!holds) {
-            throw new LawBroken(law, node, shard, detail);
-        }
     }
 }

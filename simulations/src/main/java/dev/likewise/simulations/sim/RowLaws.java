@@ -1,22 +1,24 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.EdgeWrite;
-import dev.likewise.replication.port.Register;
-import dev.likewise.replication.port.ShardReader;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
-/** What a commit may write into registers and columns. */
+/**
+ * What registers and columns may hold: what the applied vector V stands for and, while a snapshot is merged, what V and the
+ * snapshot's head stand for together.
+ */
 final class RowLaws {
     private final Laws laws;
     private final PurgeLaws purges;
@@ -27,103 +29,167 @@ final class RowLaws {
     }
 
     /**
-     * Looks at a commit.
+     * Checks the rows of a commit.
      *
-     * @param keys what its records have changed by what V stands for
-     * @param subjects the same of columns
+     * @param keys the registers that the commit's records change
+     * @param subjects the subjects whose columns the commit's records change
      */
-    void committed(SimNode node, Commit commit, Expected held, Set<EdgeKey> keys, Set<Subject> subjects) {
-        Set<EdgeKey> written = new TreeSet<>();
-        for (EdgeWrite write : commit.edges()) {
-            written.add(write.key());
+    void committed(SimNode node, Commit commit, Expected held, Set<RegisterKey> keys, Set<Subject> subjects) {
+        int shard = commit.shard();
+        ShardReader store = node.store().shard(shard);
+        Set<RegisterKey> unwritten = new TreeSet<>(keys);
+        for (RegisterWrite write : commit.registers()) {
+            unwritten.remove(write.key());
             subjects.add(write.key().subject());
             if (!write.after().isNone()) {
-                register(node, commit.shard(), write, held, keys.contains(write.key()));
-                purges.accepted(node, commit.shard(), write);
+                written(node, shard, write, held, keys.contains(write.key()));
+                purges.accepted(node, shard, write);
             }
         }
-        keys.stream().filter(key -> !written.contains(key)).forEach(key -> unwritten(node, commit.shard(), key, held));
-        commit.columns().forEach((subject, columns) -> columns(node, commit.shard(), subject, columns, held));
+        for (RegisterKey key : unwritten) {
+            Register now = store.registers(List.of(key)).get(0).register();
+            // A snapshot may have brought a later tap already.
+            if (!held.isMerging() || !now.equals(held.ahead().register(key).register())) {
+                throw new LawBroken(
+                        "a record's taps are in the registers when it is in V",
+                        node,
+                        shard,
+                        key + " expected to be written as "
+                                + Story.register(held.stands().register(key)));
+            }
+        }
+        commit.columns()
+                .forEach((subject, columns) -> columns.forEach(
+                        (replica, column) -> requireLast(node, shard, subject, replica, column, held)));
         for (Subject subject : subjects) {
-            held(node, commit.shard(), subject, held);
-            audit(laws, node, commit.shard(), subject);
+            PnVector columns = store.columns(subject);
+            held.stands()
+                    .columnsOf(subject)
+                    .keySet()
+                    .forEach(replica -> requireLast(node, shard, subject, replica, columns.column(replica), held));
+            audit(node, shard, subject);
         }
     }
 
-    /** A register is the tap with the highest stamp in V, or in V and the head of what is being merged. */
-    private void register(SimNode node, int shard, EdgeWrite write, Expected held, boolean recorded) {
-        Register after = write.after();
-        Register top = held.stands().register(write.key());
+    private static void written(SimNode node, int shard, RegisterWrite write, Expected held, boolean recorded) {
+        StoredRegister after = write.after();
+        StoredRegister top = held.stands().register(write.key());
+        StoredRegister ahead = held.ahead().register(write.key());
         boolean fromRecord = recorded && after.equals(top);
+        // A tombstone of a chunk stands at its record, or at the end of its origin's log in the snapshot.
         boolean fromChunk = held.isMerging()
-                && after.edge().equals(held.aheadRegister(write.key()).edge())
-                && (after.equals(held.aheadRegister(write.key()))
-                        || after.equals(Register.of(
-                                after.edge(),
-                                held.head().applied().seq(after.edge().stamp().replica()))));
-        laws.require(
-                fromRecord || fromChunk,
-                "a register is the tap with the highest stamp in V, at the place of its record",
-                node,
-                shard,
-                () -> write.key() + ": wrote " + Format.register(after) + ", expected " + Format.register(top)
-                        + (held.isMerging()
-                                ? " or of the snapshot " + Format.register(held.aheadRegister(write.key()))
-                                : ""));
+                && after.register().equals(ahead.register())
+                && (after.equals(ahead)
+                        || after.equals(StoredRegister.of(
+                                after.register(),
+                                held.head()
+                                        .applied()
+                                        .seq(after.register().stamp().replica()))));
+        if (!fromRecord && !fromChunk) {
+            throw new LawBroken(
+                    "a register is the tap with the highest stamp in V, at the place of its record",
+                    node,
+                    shard,
+                    write.key() + ": wrote " + Story.register(after) + ", " + expected(top, ahead, held));
+        }
     }
 
-    /** A record brought a tap, and nothing was written: only as a snapshot has already brought a later one. */
-    private void unwritten(SimNode node, int shard, EdgeKey key, Expected held) {
-        Register now = node.store().shard(shard).registers(List.of(key)).get(0);
-        laws.require(
-                held.isMerging() && now.edge().equals(held.aheadRegister(key).edge()),
-                "a record's taps are in the registers when it is in V",
-                node,
-                shard,
-                () -> key + " expected to be written as "
-                        + Format.register(held.stands().register(key)));
+    private static String expected(StoredRegister top, StoredRegister ahead, Expected held) {
+        return "expected " + Story.register(top)
+                + (held.isMerging() ? " or of the snapshot " + Story.register(ahead) : "");
     }
 
-    private void columns(
-            SimNode node, int shard, Subject subject, NavigableMap<ReplicaId, PnCounter> written, Expected held) {
-        written.forEach((replica, column) -> laws.require(
-                column.equals(held.stands().column(subject, replica))
-                        || (held.isMerging()
-                                && !replica.equals(node.id)
-                                && column.equals(held.aheadColumn(subject, replica))),
-                "a column is what its own replica wrote last",
-                node,
-                shard,
-                () -> subject + " of " + replica + ": wrote " + column + ", expected "
-                        + held.stands().column(subject, replica)));
-    }
-
-    private void held(SimNode node, int shard, Subject subject, Expected held) {
-        PnVector columns = node.store().shard(shard).columns(subject);
-        for (Map.Entry<ReplicaId, PnCounter> column :
-                held.stands().columnsOf(subject).entrySet()) {
-            PnCounter found = columns.column(column.getKey());
-            laws.require(
-                    found.equals(column.getValue())
-                            || (held.isMerging()
-                                    && !column.getKey().equals(node.id)
-                                    && found.equals(held.aheadColumn(subject, column.getKey()))),
+    private static void requireLast(
+            SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
+        PnCounter expected = held.stands().column(subject, replica);
+        boolean fromChunk = held.isMerging()
+                && !replica.equals(node.id)
+                && column.equals(held.ahead().column(subject, replica));
+        if (!column.equals(expected) && !fromChunk) {
+            throw new LawBroken(
                     "a column is what its own replica wrote last",
                     node,
                     shard,
-                    () -> subject + " of " + column.getKey() + ": " + found + ", expected " + column.getValue());
+                    subject + " of " + replica + ": " + column + ", expected " + expected);
         }
     }
 
-    /** The own column is the sum of the own credits over what the store holds, at any time. */
-    static void audit(Laws laws, SimNode node, int shard, Subject subject) {
+    /** The own column is always the sum of the own credits. */
+    static void audit(SimNode node, int shard, Subject subject) {
         ShardReader store = node.store().shard(shard);
         long net = store.columns(subject).column(node.id).net();
         long[] credits = {0};
         store.forEachRegisterOf(
                 subject,
-                (key, register) -> credits[0] += register.edge().credits().of(node.id));
-        Supplier<String> detail = () -> subject + ": column " + net + ", credits " + credits[0];
-        laws.require(net == credits[0], "audit: the own column is the sum of the own credits", node, shard, detail);
+                (key, stored) -> credits[0] += stored.register().credits().of(node.id));
+        if (net != credits[0]) {
+            throw new LawBroken(
+                    "audit: the own column is the sum of the own credits",
+                    node,
+                    shard,
+                    subject + ": column " + net + ", credits " + credits[0]);
+        }
+    }
+
+    /** Checks all registers and columns of a shard's store. */
+    void checkStore(SimNode node, int shard, Expected held) {
+        ShardReader store = node.store().shard(shard);
+        Set<RegisterKey> found = new HashSet<>();
+        Set<Subject> subjects = new TreeSet<>();
+        store.forEachRegister((key, stored) -> {
+            found.add(key);
+            subjects.add(key.subject());
+            register(node, shard, key, stored, held);
+        });
+        held.stands().forEachRegister((key, stored) -> {
+            if (!found.contains(key)) {
+                purges.requirePurged(node, shard, key, stored, held);
+            }
+        });
+        subjects.forEach(subject -> audit(node, shard, subject));
+        store.forEachColumns((subject, vector) ->
+                vector.forEach((replica, column) -> column(node, shard, subject, replica, column, held)));
+        held.stands().forEachColumns((subject, columns) -> {
+            PnVector vector = store.columns(subject);
+            columns.keySet().forEach(replica -> column(node, shard, subject, replica, vector.column(replica), held));
+        });
+    }
+
+    private static void register(SimNode node, int shard, RegisterKey key, StoredRegister stored, Expected held) {
+        Register register = stored.register();
+        StoredRegister top = held.stands().register(key);
+        StoredRegister ahead = held.ahead().register(key);
+        if (!register.equals(top.register()) && !register.equals(ahead.register())) {
+            throw new LawBroken(
+                    "registers are what V stands for",
+                    node,
+                    shard,
+                    key + ": " + Story.register(stored) + ", " + expected(top, ahead, held));
+        }
+        if (register.isTombstone()) {
+            ReplicaId origin = register.stamp().replica();
+            long carried = register.equals(top.register()) ? top.tombstoneSeq() : ahead.tombstoneSeq();
+            long applied = held.state().applied().seq(origin);
+            long most = held.isMerging() ? Math.max(applied, held.head().applied().seq(origin)) : applied;
+            if (stored.tombstoneSeq() < carried || stored.tombstoneSeq() > most) {
+                throw new LawBroken(
+                        "a tombstone stands no earlier than at its record, and within V",
+                        node,
+                        shard,
+                        key + ": " + Story.register(stored) + ", carried by " + carried + ", V " + most);
+            }
+        }
+    }
+
+    private static void column(
+            SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
+        PnCounter expected = held.stands().column(subject, replica);
+        if (!column.equals(expected) && !column.equals(held.ahead().column(subject, replica))) {
+            throw new LawBroken(
+                    "columns are what V stands for",
+                    node,
+                    shard,
+                    subject + " of " + replica + ": " + column + ", expected " + expected);
+        }
     }
 }

@@ -5,8 +5,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The only source of randomness in the simulator: everything it gives follows from its seed. {@link #split} gives another
- * concern a generator of its own, so that what one draws does not move what the other does.
+ * The only source of randomness in the simulator; all its numbers follow from the seed. Each part of the simulator draws from
+ * its own generator, made by {@link #split}, so that more draws in one part do not change the others.
  */
 final class Seeded {
     private final SplittableRandom random;
@@ -51,15 +51,12 @@ final class Seeded {
         return from.get(below(from.size()));
     }
 
-    /** An index, each as often as its weight; −1 if all weights are 0. */
-    int weighted(int[] weights) {
-        int sum = 0;
-        for (int weight : weights) {
-            sum += weight;
-        }
+    /** An index, drawn by its weight; −1 if all weights are 0. */
+    int weighted(List<Integer> weights) {
+        int sum = weights.stream().mapToInt(Integer::intValue).sum();
         int left = sum == 0 ? 0 : below(sum);
-        for (int i = 0; i < weights.length; i++) {
-            left -= weights[i];
+        for (int i = 0; i < weights.size(); i++) {
+            left -= weights.get(i);
             if (left < 0) {
                 return i;
             }
@@ -67,12 +64,12 @@ final class Seeded {
         return -1;
     }
 
-    /** A generator of its own, determined by this one's state. */
+    /** A new generator. This one's state determines its numbers. */
     Seeded split() {
         return new Seeded(random.split());
     }
 
-    /** The same numbers as an interface of the JDK. */
+    /** The generator as an interface of the JDK. */
     RandomGenerator generator() {
         return random;
     }

@@ -3,35 +3,36 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.ShardReader;
-import dev.likewise.replication.port.StoreException;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.simulations.sim.Crashes.Point;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Gives a production driver its turns: on virtual time, with inputs in an order that is drawn. */
+/** Runs a production {@link ReplicaDriver} on virtual time, and takes inputs in an order that chance decides. */
 final class ShardWriter {
-    /** From when on a tap's wait counts as its age: much earlier than in a node, so that it often does. */
+    /** A longer wait of a tap counts as its age. A node in production allows far more; here it happens often. */
     private static final long WAIT_MICROS = 1_000;
 
-    private record Letter(int shard, Input input, long putAt) {}
+    private record ShardInput(int shard, Input input, long putAt) {}
 
     private final World world;
     private final SimProcess process;
     private final SyncStage sync;
     private final ReplicaDriver driver;
-    private final ArrayDeque<Letter> taps = new ArrayDeque<>();
-    private final ArrayDeque<Letter> others = new ArrayDeque<>();
+    private final ArrayDeque<ShardInput> taps = new ArrayDeque<>();
+    private final ArrayDeque<ShardInput> others = new ArrayDeque<>();
     private final Set<Integer> made = new HashSet<>();
-    private boolean rung;
+    private boolean planned;
 
     ShardWriter(World world, SimProcess process, SyncStage sync, List<Integer> shards) {
         this.world = world;
@@ -40,7 +41,7 @@ final class ShardWriter {
         this.driver = new ReplicaDriver(shards, this::replica);
     }
 
-    /** Makes all replicas from what the store has, which is durable. */
+    /** Makes all replicas from what the store holds, which must be durable. */
     void load(MemberTable members, Consumer<ShardView> published) {
         driver.load(process.node.store(), members, published);
     }
@@ -53,7 +54,7 @@ final class ShardWriter {
         return new Judged(shard, replica, !made.add(shard));
     }
 
-    /** A replica whose steps are judged, and then changed by the mutation that is played. */
+    /** A replica whose steps are judged first, and then changed by the mutation under test. */
     private final class Judged implements Stepper {
         private final int shard;
         private final Stepper replica;
@@ -86,36 +87,30 @@ final class ShardWriter {
     }
 
     void put(int shard, Input input) {
-        (input instanceof Input.Tap ? taps : others).addLast(new Letter(shard, input, world.time.now()));
-        ring();
+        (input instanceof Input.Tap ? taps : others).addLast(new ShardInput(shard, input, world.time.now()));
+        planTurn();
     }
 
-    /** The store works again. */
-    void resume() {
-        ring();
+    /** The number of inputs that wait. */
+    int waiting() {
+        return taps.size() + others.size();
     }
 
-    /** Whether nothing waits for a turn. */
     boolean isIdle() {
         return waiting() == 0 && driver.isIdle() && !driver.isUnfinished();
     }
 
-    private void ring() {
-        if (!rung) {
-            rung = true;
+    /** Plans the next turn, unless one is planned. */
+    void planTurn() {
+        if (!planned) {
+            planned = true;
             process.after(process.random.below(world.plan.driver().turnMaxMicros()), this::turn);
         }
     }
 
-    void turnBeforeStop() {
-        if (process.isAlive()) {
-            turn();
-        }
-    }
-
-    /** One turn: take, step, commit, hand over. */
+    /** One turn: takes inputs, steps the replicas, commits, and hands the step to the sync stage. */
     void turn() {
-        rung = false;
+        planned = false;
         driver.proceed();
         take();
         if (!process.storeWorks()) {
@@ -124,14 +119,27 @@ final class ShardWriter {
             step();
         }
         if (process.isAlive() && !isIdle()) {
-            ring();
+            planTurn();
+        }
+    }
+
+    private void take() {
+        int most = process.random.between(1, world.plan.driver().batchMax());
+        for (int i = 0; i < most && waiting() > 0; i++) {
+            boolean tap = others.isEmpty() || (!taps.isEmpty() && process.random.coin());
+            ShardInput next = (tap ? taps : others).removeFirst();
+            long waited = world.time.now() - next.putAt();
+            if (waited > WAIT_MICROS && next.input() instanceof Attempt attempt) {
+                attempt.setWaited(waited);
+            }
+            driver.take(next.shard(), next.input());
         }
     }
 
     private void step() {
         try {
             CommittedStep step = driver.step(process.node.clock.now(), this::commit);
-            if (process.isAlive() && !world.crashes.isHere(process.node, CrashPoint.AFTER_COMMIT, step.outcomes())) {
+            if (process.isAlive() && !world.crashes.isHere(process.node, Point.AFTER_COMMIT, step.outcomes())) {
                 sync.take(step);
             }
         } catch (StoreException e) {
@@ -141,7 +149,7 @@ final class ShardWriter {
     }
 
     private boolean commit(List<Commit> commits, List<Outcome> outcomes) {
-        if (world.crashes.isHere(process.node, CrashPoint.BEFORE_COMMIT, outcomes) || commits.isEmpty()) {
+        if (world.crashes.isHere(process.node, Point.BEFORE_COMMIT, outcomes) || commits.isEmpty()) {
             return false;
         }
         try {
@@ -152,30 +160,5 @@ final class ShardWriter {
         }
         outcomes.forEach(outcome -> world.judge.committed(process.node, outcome));
         return true;
-    }
-
-    private void take() {
-        int most = process.random.between(1, world.plan.driver().batchMax());
-        for (int i = 0; i < most && waiting() > 0; i++) {
-            boolean tap = others.isEmpty() || (!taps.isEmpty() && process.random.coin());
-            Letter letter = (tap ? taps : others).removeFirst();
-            driver.take(letter.shard(), aged(letter));
-        }
-    }
-
-    private Input aged(Letter letter) {
-        long waited = world.time.now() - letter.putAt();
-        if (waited > WAIT_MICROS
-                && letter.input() instanceof Input.Tap tap
-                && tap.context() instanceof Attempt attempt) {
-            attempt.hasWaited();
-            return tap.afterWaiting(waited);
-        }
-        return letter.input();
-    }
-
-    /** How many inputs wait for a turn. */
-    int waiting() {
-        return taps.size() + others.size();
     }
 }

@@ -2,19 +2,18 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ShardPlacement;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes a schedule that breaks a law smaller: takes away nodes, shards, kinds of faults, taps and time, one after the other,
- * and keeps what still breaks the same law. As any change moves all that chance does, a few seeds are tried for each.
+ * Looks for a smaller schedule that breaks the same law. It removes nodes, shards, kinds of faults, taps and time, one after
+ * the other. Each change of the plan changes all random numbers, so it tries a few seeds for each.
  */
 final class Shrinker {
     private static final int SEEDS_A_STEP = 12;
 
-    /** A schedule: its seed, and its plan instead of the one that the seed would draw. */
+    /** A seed with a plan of its own, in place of the plan that the seed would draw. */
     record Case(long seed, Plan plan) {
         Simulation simulation(Mutation mutation, boolean told) {
             Seeded random = new Seeded(seed);
@@ -28,8 +27,8 @@ final class Shrinker {
     private final long deadlineNanos;
 
     /**
-     * @param law what has to break
-     * @param deadlineNanos when to stop, by {@link System#nanoTime}
+     * @param law the law that must break
+     * @param deadlineNanos when to stop, in {@link System#nanoTime}
      */
     Shrinker(Mutation mutation, String law, long deadlineNanos) {
         this.mutation = mutation;
@@ -37,7 +36,7 @@ final class Shrinker {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** The smallest schedule that was found. */
+    /** Returns the smallest schedule found. */
     Case shrink(Case failing) {
         Case smallest = failing;
         boolean smaller = true;
@@ -85,16 +84,16 @@ final class Shrinker {
         steps.add(now -> now.withFounders(2));
         steps.add(now -> now.withFounders(Math.max(1, now.founders() - 1)));
         steps.add(now -> now.with(new ShardPlacement(1, 1)));
-        steps.add(now -> now.with(NetworkPlan.CALM));
-        steps.add(now -> now.with(DriverPlan.QUICK));
+        steps.add(now -> now.with(Plan.Network.CALM));
+        steps.add(now -> now.with(Plan.Driver.QUICK));
         steps.add(now -> now.with(now.work(), Math.max(100, now.safetyMillis() / 2)));
-        steps.add(now -> now.with(now.work().with(now.work().taps() / 2), now.safetyMillis()));
-        steps.add(now -> now.with(now.work().with(Math.max(0, now.work().taps() - 1)), now.safetyMillis()));
+        steps.add(now -> now.with(now.work().withTaps(now.work().taps() / 2), now.safetyMillis()));
+        steps.add(now -> now.with(now.work().withTaps(Math.max(0, now.work().taps() - 1)), now.safetyMillis()));
         steps.add(now -> now.with(now.work().plain(), now.safetyMillis()));
         steps.add(now -> now.with(now.faults().withoutPoints()));
-        for (FaultPlan.Kind kind : FaultPlan.KINDS) {
+        for (FaultPlan.Kind kind : FaultPlan.Kind.values()) {
             steps.add(now -> now.with(now.faults().without(kind)));
         }
-        return Collections.unmodifiableList(steps);
+        return steps;
     }
 }

@@ -79,7 +79,7 @@ public final class SimCommand implements Callable<Integer> {
             return play(chosen()) ? 0 : 1;
         }
         if (mutations) {
-            return new Mutations(System.out).run() ? 0 : 1;
+            return new Swarm(System.out).runMutations() ? 0 : 1;
         }
         return swarm() ? 0 : 1;
     }

@@ -2,28 +2,30 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.memory.MemoryFaults;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.replica.Beginning;
+import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
- * One node: what outlives its processes, and with {@link Lives} also its disk. Without, that is never lost and never rolled
- * back, save where a test does so.
+ * One node: everything that outlives its process. Its disk keeps what was synced, unless {@link Lives} destroys it. A node
+ * that starts over begins a new life: it has another replica id and an empty store.
  */
 final class SimNode {
     private static final List<String> REGIONS = List.of("af", "ap", "ca", "eu", "me", "sa", "us", "za");
 
     final int index;
-    ReplicaId id;
-    final SimClock clock;
+    final Timeline.Clock clock;
     final DiskFaults faults;
+    ReplicaId id;
     List<String> peers;
     private boolean joins;
 
-    /** Whether it is started by the command of a cluster's first nodes, which says that nobody may have anything yet. */
+    /** Whether the node is started like the first nodes of a cluster, so that all peers may be empty, too. */
     private boolean founds;
 
     private final World world;
@@ -33,16 +35,11 @@ final class SimNode {
     private boolean dark;
     private boolean booted;
     private int moves;
-
-    /** Whether there is no machine, or none any more, so that it cannot run. */
     private boolean absent;
-
-    /** Stores of this node's earlier lives whose taps are still to be taken again. */
     private final Deque<Aside> asides = new ArrayDeque<>();
-
     private int lives = 1;
 
-    /** A store that was set aside. */
+    /** The store of an earlier life, set aside. */
     record Aside(ReplicaId id, MemoryNodeStore store) {}
 
     SimNode(World world, int index, List<String> peers, boolean joins, Seeded random) {
@@ -53,14 +50,9 @@ final class SimNode {
         this.random = random;
         this.id = idOf(index);
         long skewMax = world.plan.faults().skewMicros();
-        this.clock = new SimClock(world.time, random.between(-skewMax, skewMax), random.below(1_000_000));
+        this.clock = new Timeline.Clock(world.time, random.between(-skewMax, skewMax), random.below(1_000_000));
         this.faults = new DiskFaults(random.split());
-        this.store = MemoryNodeStore.create(world.plan.placement().shards(), faults);
-    }
-
-    /** Whether it comes in the middle, with nothing, and takes what there is from a peer. */
-    boolean isJoining() {
-        return joins;
+        this.store = MemoryNodeStore.create(world.shards(), faults);
     }
 
     static ReplicaId idOf(int index) {
@@ -75,12 +67,12 @@ final class SimNode {
         return regionOf(index) + ":7000";
     }
 
-    /** Where others are told to dial. */
+    /** The address that the node announces. */
     String address() {
         return moves == 0 ? addressOf(index) : regionOf(index) + ":" + (7_000 + moves);
     }
 
-    /** Whether whoever dials there finds this node: where it says that it is, and where it is configured to be. */
+    /** Whether an address leads to this node: the announced one does, and the configured one. */
     boolean isAt(String address) {
         return address.equals(address()) || address.equals(addressOf(index));
     }
@@ -89,21 +81,37 @@ final class SimNode {
         return store;
     }
 
-    /** The process that runs, null if none does. */
+    /** The running process; null if none runs. */
     SimProcess process() {
         return process;
     }
 
-    /** Whether the whole machine is off, so that not even a refusal comes from it. */
+    /** Whether the machine is off, so that it does not even refuse connections. */
     boolean isDark() {
         return dark;
     }
 
-    /** Whether it has ever run. */
     boolean hasBooted() {
         return booted;
     }
 
+    /** Whether the node starts empty and takes everything from a peer. */
+    boolean isJoining() {
+        return joins;
+    }
+
+    /** What an empty shard means to this node. */
+    Beginning beginning() {
+        return !joins ? Beginning.SETTLED : founds ? Beginning.FOUNDING : Beginning.JOINING;
+    }
+
+    /** The node has everything that its cluster has. From now on an empty shard is a shard without data. */
+    void joined() {
+        world.figures.add(Figure.JOINS, joins ? store.shards() : 0);
+        joins = false;
+    }
+
+    /** Starts a process, unless one runs or there is no machine. */
     void boot() {
         if (process == null && !absent) {
             if (world.lives != null && store.members().isRetired(id)) {
@@ -118,14 +126,19 @@ final class SimNode {
         }
     }
 
-    /** The process dies; of what was not synced, any oldest part survives. */
+    /** Kills the process. Of the commits that were not synced, the oldest survive; chance decides how many. */
     void crash() {
         int unsynced = store.unsynced();
         int keep = random.pick(0, unsynced, random.between(0, unsynced));
         crash(keep, random.coin());
     }
 
-    /** As {@link #crash()}, keeping as many commits as told. */
+    /**
+     * Kills the process.
+     *
+     * @param keep how many commits survive that were not synced
+     * @param machineToo whether the machine is off until the node boots
+     */
     void crash(int keep, boolean machineToo) {
         int unsynced = store.unsynced();
         world.figures.increment(Figure.CRASHES);
@@ -134,48 +147,47 @@ final class SimNode {
                 index,
                 () -> "crashes, losing " + (unsynced - keep) + " of " + unsynced + " commits that were not synced");
         dark = machineToo;
+        end(store.crash(keep));
+    }
+
+    /** Stops the process in order: it syncs and answers what it has taken, and tells its peers. */
+    void stop() {
+        world.figures.increment(Figure.STOPS);
+        world.story.tell(index, () -> "stops");
+        if (process.drainAndStop()) {
+            end(store.reopen());
+        }
+    }
+
+    private void end(MemoryNodeStore left) {
         SimProcess gone = process;
         process = null;
-        store = store.crash(keep);
+        store = left;
         world.judge.reloaded(this);
         gone.die();
         world.network.processGone(gone);
     }
 
-    /** An orderly stop: what was taken is made durable and answered, the peers are told. */
-    void stop() {
-        world.figures.increment(Figure.STOPS);
-        world.story.tell(index, () -> "stops");
-        SimProcess stopping = process;
-        if (!stopping.drainAndStop()) {
-            return;
-        }
-        process = null;
-        store = store.reopen();
-        world.judge.reloaded(this);
-        stopping.die();
-        world.network.processGone(stopping);
-    }
-
-    /** After a failed sync: opened again, with what the disk then has. */
+    /** Opens the store again after a failed sync, with what the disk holds then. */
     void reopenStore() {
         int unsynced = store.unsynced();
         store = random.coin() ? store.reopen() : store.crash(random.between(0, unsynced));
         world.judge.reloaded(this);
     }
 
-    /** Puts another disk in, as if an old one was restored; only with the process down. */
+    // ---- lost, copied and restored disks ----
+
+    /** Puts another disk in; only while no process runs. */
     void replaceStore(MemoryNodeStore other) {
         store = other;
     }
 
-    // ---- lives ----
-
+    /** Whether there is no machine. */
     boolean isAbsent() {
         return absent;
     }
 
-    /** There is no machine. */
+    /** The machine is gone with its disk. */
     void vanish() {
         if (process != null) {
             crash(store.unsynced(), true);
@@ -184,19 +196,14 @@ final class SimNode {
         asides.clear();
     }
 
-    /** What an empty shard means to this node. */
-    Beginning beginning() {
-        return !joins ? Beginning.SETTLED : founds ? Beginning.FOUNDING : Beginning.JOINING;
-    }
-
-    /** A machine stands here, with an empty disk, and joins, by whichever command it is started. */
+    /** A new machine with an empty disk, which joins. Chance decides with which command it is started. */
     void arrive() {
         absent = false;
         begin(MemoryNodeStore.create(store.shards(), faults), id, true);
         founds = random.coin();
     }
 
-    /** A machine stands here, with this disk. */
+    /** A new machine with this disk. */
     void arriveWith(MemoryNodeStore disk, ReplicaId whose) {
         absent = false;
         store = disk;
@@ -204,18 +211,12 @@ final class SimNode {
         joins = false;
     }
 
-    /** Stores of earlier lives whose taps are still to be taken again, the oldest first. */
+    /** The stores that were set aside and whose taps are not recovered yet, the oldest first. */
     Deque<Aside> asides() {
         return asides;
     }
 
-    /** It has what its cluster has, in all shards: from now on one that is empty is so because nothing is in it. */
-    void joined() {
-        world.figures.add(Figure.JOINS, joins ? store.shards() : 0);
-        joins = false;
-    }
-
-    /** The one answer to every doubt about a disk; with the process down. */
+    /** Begins another life, because the disk is in doubt; only while no process runs. */
     void startOver() {
         MemberTable members = store.members().with(id, store.members().get(id).asRetired());
         if (members.active().isEmpty()) {
@@ -234,5 +235,49 @@ final class SimNode {
         store = with;
         joins = joining;
         founds = false;
+    }
+
+    /** Makes the next commit or the next sync of the node's store fail, once. */
+    static final class DiskFaults implements MemoryFaults {
+        private final Seeded random;
+        private boolean failWrite;
+        private boolean failSync;
+        private boolean armed;
+
+        private DiskFaults(Seeded random) {
+            this.random = random;
+        }
+
+        void failNextWrite() {
+            failWrite = true;
+        }
+
+        void failNextSync() {
+            failSync = true;
+        }
+
+        void heal() {
+            failWrite = false;
+            failSync = false;
+        }
+
+        /** Only commits and syncs of the shards fail. The member table is saved without faults. */
+        void arm(boolean on) {
+            armed = on;
+        }
+
+        @Override
+        public boolean writeFails() {
+            boolean fails = armed && failWrite;
+            failWrite &= !fails;
+            return fails;
+        }
+
+        @Override
+        public OptionalInt syncFails(int unsynced) {
+            boolean fails = armed && failSync;
+            failSync &= !fails;
+            return fails ? OptionalInt.of(random.between(0, unsynced)) : OptionalInt.empty();
+        }
     }
 }

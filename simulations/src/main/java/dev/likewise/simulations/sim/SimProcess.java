@@ -1,21 +1,18 @@
 package dev.likewise.simulations.sim;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.likewise.crdt.EdgeKey;
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.replication.replica.TapResult;
-import dev.likewise.replication.replica.Unsent;
+import dev.likewise.replication.store.StoreException;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,8 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * One run of one node: production links and replicas, glued together by the driver's contract of {@link
- * dev.likewise.replication.port}.
+ * One run of one node: production links, drivers and replicas on virtual time. It keeps the driver's contract of {@link
+ * dev.likewise.replication.store}.
  */
 final class SimProcess implements LinkDriver {
     private static final int RECOVERY_MAX_MICROS = 500_000;
@@ -39,10 +36,10 @@ final class SimProcess implements LinkDriver {
     private final Gossip gossip;
     private final List<ShardWriter> writers = new ArrayList<>();
     private final List<ShardView> views = new ArrayList<>();
-    private final NavigableMap<Long, End> ends = new TreeMap<>();
+    private final NavigableMap<Long, SimNetwork.End> ends = new TreeMap<>();
     private final Set<Attempt> unanswered = new LinkedHashSet<>();
     private final SyncStage sync;
-    private final Retaking retaking;
+    private final TapRecovery recovery;
     private MemberTable members;
     private boolean alive = true;
     private boolean storeWorks = true;
@@ -55,15 +52,14 @@ final class SimProcess implements LinkDriver {
         this.random = random;
         this.sync = new SyncStage(world, this);
         this.members = node.store().members();
-        List<Integer> shards =
-                IntStream.range(0, world.plan.placement().shards()).boxed().toList();
+        List<Integer> shards = IntStream.range(0, world.shards()).boxed().toList();
         if (world.plan.driver().oneWriter()) {
             writers.add(new ShardWriter(world, this, sync, shards));
         } else {
             shards.forEach(shard -> writers.add(new ShardWriter(world, this, sync, List.of(shard))));
         }
         writers.forEach(writer -> writer.load(members, views::add));
-        LinkPlan links = world.plan.links();
+        Plan.Links links = world.plan.links();
         GossipSettings settings = new GossipSettings(
                 "sim",
                 world.plan.placement(),
@@ -73,7 +69,7 @@ final class SimProcess implements LinkDriver {
                 links.redialMinMillis(),
                 links.redialMaxMillis());
         Member addresses = new Member(0, List.of(node.address()), List.of(), false);
-        retaking = new Retaking(this);
+        recovery = new TapRecovery(world, this);
         gossip = new Gossip(settings, node.id, addresses, members, () -> List.copyOf(views), random.generator(), this);
     }
 
@@ -98,7 +94,7 @@ final class SimProcess implements LinkDriver {
         return writers.get(world.plan.driver().oneWriter() ? 0 : shard);
     }
 
-    /** How many inputs wait before the shard's writer. */
+    /** The number of inputs that wait for a shard's writer. */
     int waiting(int shard) {
         return writerOf(shard).waiting();
     }
@@ -115,7 +111,17 @@ final class SimProcess implements LinkDriver {
         return members;
     }
 
-    /** Plans something that this process does, unless it is dead by then; not while it is paused. */
+    /** The view of a shard that was published last. */
+    ShardView view(int shard) {
+        return views.get(shard);
+    }
+
+    /** Whether the node joins and still lacks data. */
+    boolean isJoining() {
+        return node.isJoining() && views.stream().anyMatch(ShardView::pending);
+    }
+
+    /** Plans an action of this process. A dead process does nothing; a paused process does it later. */
     void after(long micros, Runnable action) {
         world.time.after(micros, () -> run(action));
     }
@@ -133,13 +139,13 @@ final class SimProcess implements LinkDriver {
         pausedUntil = world.time.now() + micros;
     }
 
-    // ---- the network's side ----
+    // ---- called by the network ----
 
     long nextLinkId() {
         return gossip.nextLinkId();
     }
 
-    void connected(End end, String remote, boolean dialled) {
+    void connected(SimNetwork.End end, String remote, boolean dialled) {
         run(() -> {
             ends.put(end.link, end);
             gossip.connected(node.clock.now(), end.link, remote, dialled);
@@ -171,7 +177,7 @@ final class SimProcess implements LinkDriver {
         });
     }
 
-    // ---- what the links ask for ----
+    // ---- called by the links ----
 
     @Override
     public void dial(long link, String address) {
@@ -180,19 +186,18 @@ final class SimProcess implements LinkDriver {
 
     @Override
     public void write(long link, Frame frame) {
-        End end = ends.get(link);
+        SimNetwork.End end = ends.get(link);
         if (end != null && end.isOpen()) {
             world.judge.written(end, frame);
-            end.out().frame(frame.toByteArray());
+            end.write(frame.toByteArray());
         }
     }
 
     @Override
     public void close(long link) {
-        End end = ends.remove(link);
+        SimNetwork.End end = ends.remove(link);
         if (end != null && end.isOpen()) {
-            end.shut();
-            end.out().end("closed by the other side");
+            end.close();
         }
     }
 
@@ -209,7 +214,7 @@ final class SimProcess implements LinkDriver {
         }
     }
 
-    /** A table that came while the store did not work is made durable, and told to the shards, when it works again. */
+    /** Saves the member table, and then tells the shards. While the store fails, both wait. */
     private void saveMembers() {
         node.store().saveMembers(members);
         if (members.isRetired(node.id)) {
@@ -233,41 +238,52 @@ final class SimProcess implements LinkDriver {
 
     // ---- taps ----
 
-    /** Whether it is a newcomer that has not all it waits for. */
-    boolean isJoining() {
-        return node.isJoining() && views.stream().anyMatch(ShardView::pending);
-    }
-
-    boolean isRetaking() {
-        return !node.asides().isEmpty();
-    }
-
     void tap(Attempt attempt) {
         if (isJoining() || members.isRetired(node.id)) {
             attempt.end(Attempt.State.NOT_TAKEN);
             return;
         }
         unanswered.add(attempt);
-        run(() -> {
-            int shard = world.plan.placement().shardOf(attempt.key);
-            writerOf(shard)
-                    .put(
-                            shard,
-                            new Input.Tap(attempt.key, attempt.present, attempt.session, attempt.ageMicros, attempt));
-        });
+        deliver(attempt);
     }
 
-    // ---- effects ----
+    void deliver(Input.Tap tap) {
+        run(() -> deliver(world.shardOf(tap.key()), tap));
+    }
+
+    void answer(Outcome.Reply reply) {
+        if (reply.tap() instanceof TapRecovery.Recovered recovered) {
+            recovery.answered(recovered, reply.result());
+        } else {
+            end((Attempt) reply.tap(), Attempt.State.ANSWERED);
+        }
+    }
+
+    void fail(Input.Tap tap, Attempt.State how) {
+        if (tap instanceof Attempt attempt) {
+            end(attempt, how);
+        } else {
+            recovery.failed();
+        }
+    }
+
+    private void end(Attempt attempt, Attempt.State how) {
+        if (unanswered.remove(attempt)) {
+            attempt.end(how);
+        }
+    }
+
+    // ---- other effects of durable steps ----
 
     void publish(ShardView view) {
         views.set(view.shard(), view);
         if (world.lives != null && !isJoining()) {
             node.joined();
         }
-        retaking.goOn();
+        recovery.goOn();
     }
 
-    /** A peer has shown something to be wrong. */
+    /** A step found a fault of a peer, or of this replica. */
     void blamed(Outcome.Fault fault) {
         if (fault.kind() == Outcome.Fault.Kind.FORKED && !members.isRetired(fault.origin())) {
             world.figures.increment(Figure.FORKS);
@@ -278,97 +294,27 @@ final class SimProcess implements LinkDriver {
         }
     }
 
-    /** This replica must not go on. */
-    void doubt(String why) {
+    /** This replica must not go on, because its disk is in doubt. */
+    private void doubt(String why) {
         if (world.lives != null) {
             world.lives.doubted(this, why);
         }
     }
 
-    /** Takes a replica for retired, as an operator says. */
+    /** Retires a replica, as an operator does. */
     void retire(ReplicaId replica) {
         run(() -> gossip.retire(node.clock.now(), replica));
     }
 
-    ShardView view(int shard) {
-        return views.get(shard);
-    }
-
-    void answer(Outcome.Reply reply) {
-        if (reply.tap().context() instanceof Retaking.Again again) {
-            retaking.answered(again, reply.result());
-            return;
-        }
-        end((Attempt) reply.tap().context(), Attempt.State.ANSWERED);
-    }
-
-    void fail(Input.Tap tap, Attempt.State how) {
-        if (tap.context() instanceof Retaking.Again again) {
-            retaking.failed(again);
-            return;
-        }
-        end((Attempt) tap.context(), how);
-    }
-
-    private void end(Attempt attempt, Attempt.State how) {
-        if (unanswered.remove(attempt)) {
-            attempt.end(how);
-        }
-    }
-
-    /** Sends happen on another thread, a little later, in order. */
+    /** Sends a message a little later, as another thread would. Messages keep their order. */
     void send(int shard, Outcome.Send send) {
         sendsAt = Math.max(sendsAt, world.time.now() + random.below(200));
         after(sendsAt - world.time.now(), () -> gossip.send(node.clock.now(), send.to(), shard, send.message()));
     }
 
-    // ---- taps of lives before ----
+    // ---- failures and the end ----
 
-    /** What a store that was set aside has and nobody else. */
-    Unsent unsent(SimNode.Aside aside, int shard) {
-        world.story.tell(
-                node.index,
-                shard,
-                () -> "looks for what only " + aside.id() + " had: "
-                        + Format.vector(aside.store().shard(shard).state().applied())
-                        + " shared " + aside.store().shard(shard).state().shared() + ", here is "
-                        + node.store().shard(shard).state().applied());
-        return world.mutation.unsent(
-                aside.store().shard(shard),
-                aside.id(),
-                node.store().shard(shard),
-                node.store().shard(shard).state());
-    }
-
-    void takeAgain(Input.Tap tap) {
-        int shard = world.plan.placement().shardOf(tap.key());
-        run(() -> writerOf(shard).put(shard, tap));
-    }
-
-    void retook(Retaking.Again again, TapResult result) {
-        world.figures.increment(Figure.RETAKEN);
-        world.story.tell(
-                node.index,
-                () -> "took again " + again.tap() + ": " + result.kind() + " " + Format.edge(result.edge()));
-        world.lives.retook(node, again.tap(), result);
-    }
-
-    void unjudged(SimNode.Aside aside, List<Unsent.Unjudged> records) {
-        Set<EdgeKey> keys = new LinkedHashSet<>();
-        for (int shard = 0; !records.isEmpty() && shard < aside.store().shards(); shard++) {
-            HybridTimestamp horizon = node.store().shard(shard).state().horizon();
-            aside.store().shard(shard).forEachRegister((key, register) -> {
-                if (register.edge().stamp().time().compareTo(horizon) <= 0) {
-                    keys.add(key);
-                }
-            });
-        }
-        world.lives.unjudged(records, keys);
-    }
-
-    // ---- the end ----
-
-    /** The store has failed: no effect happens any more, and all replicas are made again once it works. */
+    /** The store has failed. No effect happens until it works again; then all replicas are made again. */
     void storeFailed(boolean inSync, StoreException why) {
         world.figures.increment(Figure.STORE_FAULTS);
         world.story.tell(node.index, () -> "store fails: " + why.getMessage());
@@ -388,14 +334,18 @@ final class SimProcess implements LinkDriver {
         storeWorks = true;
         saveMembers();
         writers.forEach(writer -> writer.load(members, this::publish));
-        writers.forEach(ShardWriter::resume);
+        writers.forEach(ShardWriter::planTurn);
     }
 
-    /** Takes what waits, makes it durable, lets its effects happen, takes leave; false if it has crashed over that. */
+    /** Handles all inputs, syncs, releases the effects and leaves the peers; false if the process crashed meanwhile. */
     boolean drainAndStop() {
         pausedUntil = 0;
         while (alive && storeWorks && !(sync.isIdle() && writers.stream().allMatch(ShardWriter::isIdle))) {
-            writers.forEach(ShardWriter::turnBeforeStop);
+            writers.forEach(writer -> {
+                if (alive) {
+                    writer.turn();
+                }
+            });
             sync.finishNow();
         }
         if (alive) {
@@ -404,7 +354,7 @@ final class SimProcess implements LinkDriver {
         return alive;
     }
 
-    /** Nothing of this process happens any more. What it has not answered, nobody knows. */
+    /** Ends the process at once. The outcome of unanswered taps is unknown. */
     void die() {
         alive = false;
         List.copyOf(unanswered).forEach(attempt -> end(attempt, Attempt.State.UNKNOWN));

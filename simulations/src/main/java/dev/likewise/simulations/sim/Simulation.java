@@ -1,19 +1,23 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** One schedule: a phase in which things go wrong and nothing may be lost, and one in which all must come right. */
-final class Simulation implements Course.Schedule {
+/**
+ * One schedule. First a phase with faults, in which nothing acknowledged may be lost. Then all faults are healed, and the
+ * cluster must converge.
+ */
+class Simulation {
     private static final long STEP_MILLIS = 50;
     private static final long SETTLE_MILLIS = 1_000;
     private static final long QUIET_MILLIS = 1_000;
 
     final World world;
     final Workload workload;
-    private final FaultInjector faults;
+    final FaultInjector faults;
     private final RestLaws rest;
     private final Seeded joins;
     private final List<FeedConsumer> consumers;
@@ -28,21 +32,14 @@ final class Simulation implements Course.Schedule {
                 world.nodes.stream().map(node -> new FeedConsumer(world, node)).toList();
     }
 
-    /** The schedule of a seed. */
-    static Simulation of(long seed, Mutation mutation, boolean told) {
-        Seeded random = new Seeded(seed);
-        return new Simulation(Plan.draw(random.split()), mutation, random, told);
-    }
-
-    @Override
-    public Simulation simulation() {
-        return this;
-    }
-
-    @Override
-    public void run() {
+    /**
+     * Runs the schedule to its end.
+     *
+     * @throws LawBroken if a law does not hold
+     */
+    void run() {
         boot();
-        joinLater();
+        bootLater(world.nodes.stream().filter(SimNode::isJoining).toList(), joins);
         Seeded reading = joins.split();
         consumers.forEach(consumer -> consumer.start(reading.split()));
         workload.start();
@@ -52,120 +49,127 @@ final class Simulation implements Course.Schedule {
         converge();
     }
 
-    void boot() {
+    /** Starts the founders. */
+    final void boot() {
         world.nodes.stream().filter(node -> !node.isJoining()).forEach(node -> world.time.afterMillis(0, node::boot));
         runFor(0);
     }
 
-    private void joinLater() {
-        world.nodes.stream()
-                .filter(SimNode::isJoining)
-                .forEach(node -> world.time.afterMillis(joins.between(0, world.plan.safetyMillis()), node::boot));
+    final void bootLater(List<SimNode> nodes, Seeded random) {
+        nodes.forEach(node -> world.time.afterMillis(random.between(0, world.plan.safetyMillis()), node::boot));
     }
 
-    void startFaults() {
-        faults.start();
-    }
-
-    void runFor(long millis) {
+    final void runFor(long millis) {
         try {
             world.time.runUntil(world.time.now() + 1_000 * millis);
         } catch (LawBroken broken) {
             throw broken;
         } catch (RuntimeException thrown) {
-            LawBroken broken =
-                    new LawBroken("the code does not throw", LawBroken.ANY, LawBroken.ANY, thrown.toString());
+            LawBroken broken = new LawBroken("the code does not throw", thrown.toString());
             broken.initCause(thrown);
             throw broken;
         }
     }
 
-    @Override
-    public void heal() {
+    /** Ends all faults. */
+    void heal() {
         workload.stopRetrying();
         faults.heal();
     }
 
-    /** Runs until all is at rest, for as long as the plan allows, and checks what must hold then. */
-    @Override
-    public void converge() {
+    /**
+     * Runs until the cluster is at rest, and checks the laws of rest.
+     *
+     * @throws LawBroken if one does not hold, or if the cluster does not converge in time
+     */
+    void converge() {
         SimNode absentee = faults.absentee();
         if (absentee != null) {
             List<SimNode> present = world.nodes.stream()
                     .filter(node -> node != absentee && node.process() != null)
                     .toList();
-            await(() -> rest.isAtRest(present));
+            awaitRest(() -> rest.isAtRest(present));
             absentee.boot();
         }
-        await(rest::isAtRest);
+        awaitRest(rest::isAtRest);
         rest.check();
-        freshen();
-        beQuiet();
+        awaitFreshness();
+        expectQuiet();
         rest.check();
         consumers.forEach(FeedConsumer::finish);
-        world.figures.add(Figure.EVENTS, world.time.count());
-        world.figures.add(Figure.VIRTUAL_MILLIS, world.time.millis());
+        countEvents();
     }
 
-    private void await(BooleanSupplier atRest) {
-        long began = world.time.millis();
+    private void awaitRest(BooleanSupplier atRest) {
         long bound = world.plan.healMillis(world.laws.history.records());
-        while (!atRest.getAsBoolean()) {
-            if (world.time.millis() - began > bound) {
-                throw new LawBroken(
-                        "after the heal everything comes to rest",
-                        LawBroken.ANY,
-                        LawBroken.ANY,
-                        "not within " + bound + " ms: " + state());
-            }
-            runFor(STEP_MILLIS);
-        }
-        long took = world.time.millis() - began;
+        long took = await(atRest, bound);
         world.figures.add(Figure.HEAL_MILLIS, took);
         world.figures.max(Figure.HEAL_PERCENT_MAX, 100 * took / bound);
     }
 
-    /** Within a few heartbeats everybody knows that it is up to date. */
-    private void freshen() {
+    /** Runs until the cluster is at rest, and returns how many virtual milliseconds that took. */
+    final long await(BooleanSupplier atRest, long boundMillis) {
+        long began = world.time.millis();
+        while (!atRest.getAsBoolean()) {
+            if (world.time.millis() - began > boundMillis) {
+                throw new LawBroken(
+                        "after the heal everything comes to rest", "not within " + boundMillis + " ms: " + state());
+            }
+            runFor(STEP_MILLIS);
+        }
+        return world.time.millis() - began;
+    }
+
+    final void countEvents() {
+        world.figures.add(Figure.EVENTS, world.time.count());
+        world.figures.add(Figure.VIRTUAL_MILLIS, world.time.millis());
+    }
+
+    /** Within a few heartbeats every node knows that it is up to date. */
+    private void awaitFreshness() {
         List<HybridTimestamp> until = world.nodes.stream()
                 .map(node -> HybridTimestamp.ofMicros(node.clock.wallMicros()))
                 .toList();
         long bound = world.time.millis() + 3 * world.plan.links().heartbeatMillis() + 5_000;
         while (!rest.isFresh(until)) {
             if (world.time.millis() > bound) {
-                throw new LawBroken(
-                        "after the heal everybody knows that it is up to date", LawBroken.ANY, LawBroken.ANY, state());
+                throw new LawBroken("after the heal everybody knows that it is up to date", state());
             }
             runFor(STEP_MILLIS);
         }
     }
 
     /**
-     * The last acknowledgements may be on their way, dials from before the heal may still wait for an answer, and addresses
-     * that were found dead are dialled once more; then everybody has learned from a heartbeat what everybody has.
+     * Waits for the last acknowledgements, for dials from before the heal, and for one more dial to each dead address. After
+     * the next heartbeat every node knows what every other node has, and only heartbeats and digests may be sent.
      */
-    private void beQuiet() {
-        LinkPlan links = world.plan.links();
+    private void expectQuiet() {
+        Plan.Links links = world.plan.links();
         runFor(SETTLE_MILLIS
                 + SimNetwork.TIMEOUT_MAX_MICROS / 1_000
                 + 2 * links.heartbeatMillis()
                 + links.redialMaxMillis());
-        world.laws.frames.expectQuiet();
+        world.laws.messages.expectQuiet();
         runFor(QUIET_MILLIS);
     }
 
+    /** What each shard of each node holds, for a failure's report. */
     String state() {
         StringBuilder state = new StringBuilder();
         for (SimNode node : world.nodes) {
             for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
                 state.append(node.id.region()).append('/').append(shard).append(' ');
-                state.append(
-                        node.process() == null
-                                ? "down"
-                                : Format.vector(node.process().view(shard).applied())
-                                        + (node.process().view(shard).pending() ? " pending" : "") + " unsent "
-                                        + node.process().view(shard).unsentRecords() + " waiting "
-                                        + node.process().waiting(shard));
+                if (node.process() == null) {
+                    state.append("down");
+                } else {
+                    ShardView view = node.process().view(shard);
+                    state.append(Story.vector(view.applied()))
+                            .append(view.pending() ? " pending" : "")
+                            .append(" unsent ")
+                            .append(view.unsentRecords())
+                            .append(" waiting ")
+                            .append(node.process().waiting(shard));
+                }
                 state.append("; ");
             }
         }
@@ -173,9 +177,5 @@ final class Simulation implements Course.Schedule {
                 .filter(attempt -> attempt.state() == Attempt.State.PENDING)
                 .forEach(attempt -> state.append(attempt).append("; "));
         return state.toString();
-    }
-
-    long digest() {
-        return world.story.digest();
     }
 }

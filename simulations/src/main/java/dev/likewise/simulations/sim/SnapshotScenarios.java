@@ -1,48 +1,57 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.simulations.sim.Crashes.Doing;
+import dev.likewise.simulations.sim.Crashes.Point;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
-/** Stories about nodes that come back, or come first, when logs are trimmed. */
+/** Scenarios about nodes that need a snapshot, because the logs are trimmed. */
 final class SnapshotScenarios {
     private static final long LIMIT_MILLIS = 20_000;
 
-    static final List<Scenario> ALL = List.of(
+    private static final int CRASHES_MAX = 12;
+
+    private static final List<Scenario> STORIES = List.of(
             new Scenario(
                     "snapshot-in-the-middle-of-a-like",
                     "users go on tapping the same posts, on both sides, while a snapshot comes in and is merged",
-                    ScenarioPlans.trimmed(3),
+                    Scenario.trimmed(3),
                     SnapshotScenarios::middleOfALike),
             new Scenario(
                     "source-dies-in-mid-snapshot",
                     "the source of a snapshot dies when half of it is staged; another one serves",
-                    ScenarioPlans.trimmed(3),
+                    Scenario.trimmed(3),
                     SnapshotScenarios::sourceDies),
             new Scenario(
                     "absentee-through-trimmed-logs",
                     "a region is away, likes and unlikes are made and trimmed from all logs, it comes back by snapshot",
-                    ScenarioPlans.trimmed(3),
+                    Scenario.trimmed(3),
                     SnapshotScenarios::absentee),
             new Scenario(
                     "two-wait-for-each-other",
                     "two regions were cut off for so long that each needs a snapshot of the other",
-                    ScenarioPlans.trimmed(4),
+                    Scenario.trimmed(4),
                     SnapshotScenarios::bothNeed),
             new Scenario(
                     "full-regions-meet-at-every-limit",
                     "two regions with as many registers as fill a chunk, and one less or more, meet by snapshot",
-                    ScenarioPlans.chunked(ScenarioPlans.trimmed(4), 6, 2),
+                    Scenario.chunked(4, 6, 2),
                     SnapshotScenarios::fullRegionsMeet),
             new Scenario(
                     "post-larger-than-a-frame",
                     "a newcomer joins where one post has more likes than fit into a frame",
-                    ScenarioPlans.chunked(ScenarioPlans.trimmed(2), 10_000, 2).withJoiners(1),
+                    Scenario.chunked(2, 10_000, 2).withJoiners(1),
                     SnapshotScenarios::largePost));
+
+    static final List<Scenario> ALL =
+            Stream.concat(STORIES.stream(), crashes()).toList();
 
     private SnapshotScenarios() {}
 
-    /** Node 2 is away until what it lacks is trimmed. */
-    static void away(Cluster cluster, int users) {
+    /** Isolates node 2 until the records that it lacks are trimmed. */
+    private static void away(Cluster cluster, int users) {
         cluster.like(2, "old");
         cluster.run(500);
         cluster.isolate(2);
@@ -68,7 +77,7 @@ final class SnapshotScenarios {
             cluster.run(7);
             cluster.require("the snapshot comes to its end", round < 2_000);
         }
-        Scenario.requireMerged(cluster);
+        requireMerged(cluster);
         cluster.converge();
     }
 
@@ -103,13 +112,13 @@ final class SnapshotScenarios {
         cluster.boot(2);
         cluster.await("node 2 has it all", LIMIT_MILLIS, () -> cluster.count(2) == 11 && !cluster.isPending(2));
         cluster.require(
-                "the unlike stays made", !cluster.register(2, "goes").edge().present());
-        Scenario.requireMerged(cluster);
+                "the unlike stays made", !cluster.register(2, "goes").register().present());
+        requireMerged(cluster);
         cluster.converge();
         cluster.requireCounts(11);
     }
 
-    /** Two pairs, cut off from each other, trim what each pair has. */
+    /** Cuts the cluster into two pairs. Each pair trims what both of its nodes hold. */
     private static void apart(Cluster cluster) {
         for (int a = 0; a < 2; a++) {
             cluster.cut(a, 2);
@@ -128,7 +137,7 @@ final class SnapshotScenarios {
         cluster.crash(3);
         cluster.healLinks();
         cluster.await("both have it all", LIMIT_MILLIS, () -> cluster.count(0) == 4 && cluster.count(2) == 4);
-        // Columns come first, so the counts are right before the merge is at its end.
+        // Columns come first, so the counts are right before the merge ends.
         cluster.await("each merged a snapshot", LIMIT_MILLIS, () -> cluster.figure(Figure.SNAPSHOTS_MERGED) >= 2);
         cluster.converge();
         cluster.requireCounts(4);
@@ -152,7 +161,7 @@ final class SnapshotScenarios {
                     LIMIT_MILLIS,
                     () -> cluster.counts().stream().allMatch(count -> count == all));
         }
-        Scenario.requireMerged(cluster);
+        requireMerged(cluster);
         cluster.converge();
     }
 
@@ -170,5 +179,42 @@ final class SnapshotScenarios {
         cluster.await("the newcomer has it all", 10 * LIMIT_MILLIS, () -> cluster.count(2) == users);
         cluster.converge();
         cluster.requireCounts(users);
+    }
+
+    private static void requireMerged(Cluster cluster) {
+        cluster.require("a snapshot was merged", cluster.figure(Figure.SNAPSHOTS_MERGED) > 0);
+    }
+
+    /** The receiver of a snapshot crashes at each point of a step that stages or merges a chunk. */
+    private static Stream<Scenario> crashes() {
+        return Stream.of(Point.values())
+                .flatMap(point -> Stream.of(Doing.STAGING, Doing.MERGING)
+                        .map(doing -> new Scenario(
+                                ("crash-" + point + "-while-" + doing)
+                                        .toLowerCase(Locale.ROOT)
+                                        .replace('_', '-'),
+                                "the receiver of a snapshot dies there, at one chunk after the other",
+                                // Syncs are short, because a long one would cover the whole snapshot.
+                                Scenario.trimmed(3).with(new Plan.Driver(1_000, 500, 100, true, 64)),
+                                cluster -> crash(cluster, point, doing))));
+    }
+
+    /** Node 2 crashes at this point, boots, crashes at the next chunk, and so on, up to a limit. */
+    private static void crash(Cluster cluster, Point point, Doing doing) {
+        away(cluster, 8);
+        int[] crashes = {0};
+        cluster.world.crashes.decideBy((node, at, what) -> {
+            boolean hit = node.index == 2 && at == point && what == doing && crashes[0] < CRASHES_MAX;
+            crashes[0] += hit ? 1 : 0;
+            return hit;
+        });
+        cluster.healLinks();
+        cluster.unlike(0, "u1");
+        cluster.await(
+                "node 2 has it all",
+                LIMIT_MILLIS,
+                () -> crashes[0] > 1 && cluster.world.node(2).process() != null && cluster.count(2) == 8);
+        cluster.converge();
+        cluster.requireCounts(8);
     }
 }

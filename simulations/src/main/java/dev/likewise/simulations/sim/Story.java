@@ -1,13 +1,21 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.store.Commit.StageWrite;
+import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * What happened, for a person: kept only in the second run of a seed that failed, as writing it costs more than simulating
- * it. The digest of all that happened is kept always: the same seed must give the same one.
+ * The events of a schedule, for a person. Only the second run of a failed seed keeps them, because text costs more than the
+ * simulation itself. Every run keeps a digest of its events: the same seed must give the same digest.
  */
 final class Story {
     private static final int LINES_MAX = 20_000;
@@ -20,12 +28,13 @@ final class Story {
     private final ArrayDeque<Line> lines = new ArrayDeque<>();
     private long digest = 0xcbf29ce484222325L;
 
+    /** @param told whether to keep the events */
     Story(boolean told, Timeline time) {
         this.told = told;
         this.time = time;
     }
 
-    /** Something that concerns all shards of a node, or, with {@link LawBroken#ANY}, all nodes. */
+    /** An event of all shards of a node, or of all nodes with {@link LawBroken#ANY}. */
     void tell(int node, Supplier<String> text) {
         tell(node, LawBroken.ANY, text);
     }
@@ -39,28 +48,83 @@ final class Story {
         }
     }
 
-    /** Notes that something happened now. */
-    void digest(long what) {
+    /** Adds an event of this moment to the digest. */
+    void digest(long event) {
         digest = (digest ^ time.now()) * PRIME;
-        digest = (digest ^ what) * PRIME;
+        digest = (digest ^ event) * PRIME;
     }
 
     long digest() {
         return digest;
     }
 
-    /** The last lines that concern a shard. */
+    /** The last events that concern a shard. */
     List<String> about(int shard, int most) {
         List<String> relevant = lines.stream()
                 .filter(line -> line.shard() == shard || line.shard() == LawBroken.ANY || shard == LawBroken.ANY)
-                .map(Story::format)
+                .map(Story::line)
                 .toList();
         return relevant.subList(Math.max(0, relevant.size() - most), relevant.size());
     }
 
-    private static String format(Line line) {
+    private static String line(Line line) {
         String where = line.node() == LawBroken.ANY ? "--" : SimNode.regionOf(line.node());
         String shard = line.shard() == LawBroken.ANY ? "  " : "/" + line.shard();
         return String.format(Locale.ROOT, "%11.3f ms  %s%s  %s", line.micros() / 1_000.0, where, shard, line.text());
+    }
+
+    // ---- values as short text; times count from the start of the schedule ----
+
+    /** Milliseconds by a clock without skew, and the counter. */
+    static String time(HybridTimestamp time) {
+        double millis = (time.micros() - Timeline.Clock.START_MICROS) / 1_000.0;
+        return String.format(Locale.ROOT, "%.3f.%d", millis, time.counter());
+    }
+
+    static String register(StoredRegister stored) {
+        return register(stored.register()) + (stored.tombstoneSeq() > 0 ? " #" + stored.tombstoneSeq() : "");
+    }
+
+    static String register(Register register) {
+        if (register.isNever()) {
+            return "nothing";
+        }
+        StringBuilder credits = new StringBuilder();
+        register.credits().forEach((replica, amount) -> credits.append(credits.isEmpty() ? "" : " ")
+                .append(replica.region())
+                .append(':')
+                .append(amount));
+        return (register.present() ? "liked" : "unliked") + "@"
+                + time(register.stamp().time()) + register.stamp().replica().region() + "{" + credits + "}";
+    }
+
+    static String stage(List<StageWrite> writes) {
+        return writes.stream()
+                .map(write -> write instanceof StageWrite.Put put
+                        ? "puts " + put.chunk() + " of " + put.id() % 10_000
+                        : "erases " + ((StageWrite.Erase) write).first() + " of " + write.id() % 10_000)
+                .collect(Collectors.joining(", "));
+    }
+
+    static String vector(VersionVector vector) {
+        return vector.asMap().entrySet().stream()
+                .map(entry -> entry.getKey().region() + ":" + entry.getValue().seq())
+                .collect(Collectors.joining(" ", "{", "}"));
+    }
+
+    static String key(RegisterKey key) {
+        return key.subject().id() + "/" + key.member();
+    }
+
+    static String record(long seq, DecodedRecord record) {
+        StringBuilder text = new StringBuilder("#").append(seq);
+        record.taps().forEach(tap -> text.append(", " + key(tap.key()) + " " + register(tap.register())));
+        record.corrections()
+                .forEach(correction ->
+                        text.append(", " + key(correction.key()) + " corrected by " + correction.delta()));
+        record.columns()
+                .forEach((subject, column) -> text.append(
+                        ", column of " + subject.id() + " +" + column.positive() + " -" + column.negative()));
+        return text.toString();
     }
 }

@@ -2,15 +2,17 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.Effects;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.simulations.sim.Crashes.Point;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes steps durable and only then lets their effects happen, in the order of the steps. Steps that come while a sync is
- * under way wait for the next one.
+ * Syncs committed steps, and then lets their effects happen in the order of the steps. Steps that arrive during a sync wait
+ * for the next one. The process may crash between any two effects.
  */
 final class SyncStage implements Effects {
     private final World world;
@@ -47,20 +49,18 @@ final class SyncStage implements Effects {
         });
     }
 
-    /** A sync covers what was committed before it began; when it is over, later commits may or may not be durable too. */
+    /** The sync covers all earlier commits. Whether it covers later ones too, chance decides. */
     private void begin() {
         underWay = List.copyOf(waiting);
         waiting.clear();
         syncedEarly = process.random.coin();
-        if (!world.crashes.isHere(process.node, CrashPoint.BEFORE_SYNC, outcomes(underWay))
-                && (!syncedEarly || sync(underWay))) {
+        if (!crashes(Point.BEFORE_SYNC, outcomes(underWay)) && (!syncedEarly || sync(underWay))) {
             plan(process.random.below(world.plan.driver().syncMaxMicros()), this::end);
         }
     }
 
     private void end() {
-        if ((syncedEarly || sync(underWay))
-                && !world.crashes.isHere(process.node, CrashPoint.AFTER_SYNC, outcomes(underWay))) {
+        if ((syncedEarly || sync(underWay)) && !crashes(Point.AFTER_SYNC, outcomes(underWay))) {
             List<CommittedStep> durable = underWay;
             underWay = List.of();
             CommittedStep.release(durable, this);
@@ -73,6 +73,10 @@ final class SyncStage implements Effects {
 
     private static List<Outcome> outcomes(List<CommittedStep> steps) {
         return steps.stream().flatMap(step -> step.outcomes().stream()).toList();
+    }
+
+    private boolean crashes(Point point, List<Outcome> outcomes) {
+        return world.crashes.isHere(process.node, point, outcomes);
     }
 
     private boolean sync(List<CommittedStep> steps) {
@@ -94,15 +98,13 @@ final class SyncStage implements Effects {
         CommittedStep.release(List.of(new CommittedStep(List.of(outcome), false)), this);
     }
 
-    // ---- effects; the process may die between any two of them ----
-
     @Override
     public void publish(Outcome outcome) {
         if (process.isAlive()) {
             world.judge.released(process.node, outcome);
             outcome.faults().forEach(process::blamed);
             process.publish(outcome.view());
-            dieHere(List.of(outcome));
+            crashes(Point.BETWEEN_EFFECTS, List.of(outcome));
         }
     }
 
@@ -110,7 +112,7 @@ final class SyncStage implements Effects {
     public void answer(List<Outcome.Reply> replies) {
         if (process.isAlive()) {
             replies.forEach(process::answer);
-            dieHere(List.of());
+            crashes(Point.BETWEEN_EFFECTS, List.of());
         }
     }
 
@@ -121,38 +123,32 @@ final class SyncStage implements Effects {
         }
     }
 
-    private void dieHere(List<Outcome> doing) {
-        world.crashes.isHere(process.node, CrashPoint.BETWEEN_EFFECTS, doing);
-    }
-
-    /** No effect of what waits happens; its taps may have been written. */
-    void abandon() {
-        List<CommittedStep> lost = new ArrayList<>(underWay);
-        lost.addAll(waiting);
-        underWay = List.of();
-        waiting.clear();
-        busy = false;
-        generation++;
-        lost.forEach(step -> step.taps().forEach(tap -> process.fail(tap, Attempt.State.UNKNOWN)));
-    }
-
     boolean isIdle() {
         return waiting.isEmpty() && underWay.isEmpty();
     }
 
-    /** All that waits, at once: for an orderly stop. */
+    /** Drops all waiting steps without their effects. Their taps may have been written. */
+    void abandon() {
+        drain().forEach(step -> step.taps().forEach(tap -> process.fail(tap, Attempt.State.UNKNOWN)));
+    }
+
+    /** Syncs and releases all waiting steps at once, for an orderly stop. */
     void finishNow() {
-        if (!process.isAlive()) {
-            return;
+        if (process.isAlive()) {
+            List<CommittedStep> all = drain();
+            if (sync(all)) {
+                CommittedStep.release(all, this);
+            }
         }
+    }
+
+    private List<CommittedStep> drain() {
         List<CommittedStep> all = new ArrayList<>(underWay);
         all.addAll(waiting);
         underWay = List.of();
         waiting.clear();
         busy = false;
         generation++;
-        if (sync(all)) {
-            CommittedStep.release(all, this);
-        }
+        return all;
     }
 }

@@ -1,26 +1,29 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.replication.port.Commit;
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
-import dev.likewise.replication.replica.TapResult.Kind;
-import dev.likewise.replication.wire.DecodedRecord;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** What becomes of a tap: its stamp, its place in the log, and that it stays. */
+/** What happens to a tap: its stamp, its record, and that it survives. */
 final class TapLaws {
     private final World world;
     private final History history;
-    private final List<Map<EdgeKey, Stamp>> answered = new ArrayList<>();
+
+    /** By node and key, the highest stamp that was answered. */
+    private final List<Map<RegisterKey, Stamp>> answered = new ArrayList<>();
 
     TapLaws(World world, History history) {
         this.world = world;
@@ -32,14 +35,14 @@ final class TapLaws {
 
     void stepped(SimNode node, int shard, Now now, Outcome outcome) {
         for (Outcome.Reply reply : outcome.replies()) {
-            Attempt attempt = (Attempt) reply.tap().context();
+            Attempt attempt = (Attempt) reply.tap();
             attempt.stepped(reply.result());
             world.story.tell(node.index, shard, () -> "takes " + attempt);
             if (attempt.isWritten()) {
                 stamped(node, shard, now, attempt);
             } else {
                 require(
-                        attempt.isLate() || reply.result().kind() == Kind.CLOCK_REFUSED,
+                        attempt.isLate() || reply.result().kind() == TapResult.Kind.CLOCK_REFUSED,
                         "only a late tap is superseded",
                         node,
                         shard,
@@ -49,45 +52,45 @@ final class TapLaws {
     }
 
     private void stamped(SimNode node, int shard, Now now, Attempt attempt) {
-        Stamp stamp = attempt.result().edge().stamp();
-        require(attempt.result().edge().present() == attempt.present, "a tap is what was asked", node, shard, attempt);
+        Register register = attempt.result().register();
+        Stamp stamp = register.stamp();
+        require(register.present() == attempt.present(), "a tap is what was asked", node, shard, attempt);
         require(stamp.replica().equals(node.id), "a stamp names who took the tap", node, shard, attempt);
-        Stamp last = answered.get(node.index).getOrDefault(attempt.key, Stamp.NEVER);
+        Stamp last = answered.get(node.index).getOrDefault(attempt.key(), Stamp.NEVER);
         require(stamp.isAfter(last), "the stamps of local taps rise per key", node, shard, attempt);
         HybridTimestamp limit = new HybridClock(world.plan.replicas().maxClockDriftMicros(), HybridTimestamp.ZERO)
                 .limit(now.wallMicros());
-        HybridTimestamp session = HybridTimestamp.min(attempt.session, limit);
+        HybridTimestamp session = HybridTimestamp.min(attempt.session(), limit);
         require(stamp.time().compareTo(session) > 0, "a tap comes after its session", node, shard, attempt);
         HybridTimestamp horizon = node.store().shard(shard).state().horizon();
         require(stamp.time().compareTo(horizon) > 0, "no tap is stamped at or below the horizon", node, shard, attempt);
     }
 
-    /** Finds each written tap of a step in the step's own records, in order. */
+    /** The step's own records hold all written taps of the step, in order. */
     void committed(SimNode node, Commit commit, List<Outcome.Reply> replies) {
         int shard = commit.shard();
-        OriginLog log = history.log(shard, node.id);
-        Iterator<Outcome.Reply> written = replies.stream()
-                .filter(reply -> ((Attempt) reply.tap().context()).isWritten())
+        History.Log log = history.log(shard, node.id);
+        Iterator<Attempt> written = replies.stream()
+                .map(reply -> (Attempt) reply.tap())
+                .filter(Attempt::isWritten)
                 .iterator();
         for (StoredRecord record : commit.records()) {
             if (record.origin().equals(node.id)) {
-                for (DecodedRecord.Tap tap : log.record(record.seq()).decoded().taps()) {
-                    found(node, shard, log, record.seq(), tap, written);
+                for (DecodedRecord.Tap tap : log.entry(record.seq()).decoded().taps()) {
+                    recorded(node, shard, log, record.seq(), tap, written.next());
                 }
             }
         }
         if (written.hasNext()) {
-            Attempt missing = (Attempt) written.next().tap().context();
-            require(false, "every tap is in a record", node, shard, missing);
+            require(false, "every tap is in a record", node, shard, written.next());
         }
     }
 
-    private void found(
-            SimNode node, int shard, OriginLog log, long seq, DecodedRecord.Tap tap, Iterator<Outcome.Reply> written) {
-        Attempt attempt = (Attempt) written.next().tap().context();
-        boolean same = tap.key().equals(attempt.key)
-                && tap.edge().equals(attempt.result().edge())
-                && tap.changed() == (attempt.result().kind() == Kind.CHANGED);
+    private static void recorded(
+            SimNode node, int shard, History.Log log, long seq, DecodedRecord.Tap tap, Attempt attempt) {
+        boolean same = tap.key().equals(attempt.key())
+                && tap.register().equals(attempt.result().register())
+                && tap.changed() == (attempt.result().kind() == TapResult.Kind.CHANGED);
         require(same, "a record holds the taps as they were answered", node, shard, attempt);
         attempt.committed(seq);
         log.tap(attempt);
@@ -101,37 +104,34 @@ final class TapLaws {
 
     void released(SimNode node, Outcome outcome) {
         for (Outcome.Reply reply : outcome.replies()) {
-            Attempt attempt = (Attempt) reply.tap().context();
+            Attempt attempt = (Attempt) reply.tap();
             if (attempt.isWritten()) {
                 answered.get(node.index)
-                        .merge(attempt.key, attempt.result().edge().stamp(), (a, b) -> b.isAfter(a) ? b : a);
+                        .merge(attempt.key(), attempt.result().register().stamp(), (a, b) -> b.isAfter(a) ? b : a);
             }
         }
     }
 
-    /** After a crash, what was answered is still there, or something newer. */
+    /** After a crash the store still holds each answered tap, or a newer one. */
     void reloaded(SimNode node) {
         answered.get(node.index).forEach((key, stamp) -> {
-            int shard = world.plan.placement().shardOf(key);
+            int shard = world.shardOf(key);
             Stamp held = world.laws
                     .expected(node, shard)
                     .stands()
                     .register(key)
-                    .edge()
+                    .register()
                     .stamp();
             if (stamp.isAfter(held)) {
                 throw new LawBroken(
-                        "an acknowledged tap survives",
-                        node.index,
-                        shard,
-                        key + ": answered " + stamp + ", now holds " + held);
+                        "an acknowledged tap survives", node, shard, key + ": answered " + stamp + ", now holds " + held);
             }
         });
     }
 
     private static void require(boolean holds, String law, SimNode node, int shard, Attempt attempt) {
         if (!holds) {
-            throw new LawBroken(law, node.index, shard, attempt.toString());
+            throw new LawBroken(law, node, shard, attempt.toString());
         }
     }
 }

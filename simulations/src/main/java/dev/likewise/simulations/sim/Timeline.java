@@ -1,8 +1,9 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.replication.replica.Now;
 import java.util.PriorityQueue;
 
-/** Virtual time: what is to happen, in order. Two things at the same moment happen in the order they were planned. */
+/** Virtual time: planned actions, in order. Two actions of the same moment run in the order in which they were planned. */
 final class Timeline {
     private record Entry(long at, long order, Runnable action) implements Comparable<Entry> {
         @Override
@@ -20,11 +21,11 @@ final class Timeline {
         return now;
     }
 
+    /** Milliseconds since the schedule began. */
     long millis() {
         return now / 1_000;
     }
 
-    /** Plans something, {@code micros} from now. */
     void after(long micros, Runnable action) {
         planned.add(new Entry(now + Math.max(0, micros), order++, action));
     }
@@ -33,7 +34,7 @@ final class Timeline {
         after(1_000 * millis, action);
     }
 
-    /** Lets happen what is planned up to a moment; it is then that moment. */
+    /** Runs all actions up to a moment, which is the present afterwards. */
     void runUntil(long micros) {
         while (!planned.isEmpty() && planned.peek().at() <= micros) {
             Entry next = planned.poll();
@@ -43,8 +44,40 @@ final class Timeline {
         now = Math.max(now, micros);
     }
 
-    /** How many things have been planned so far. */
+    /** The number of actions planned so far. */
     long count() {
         return order;
+    }
+
+    /** The clocks of one node: a wall clock that may be wrong and may jump, and ticks that only go forward. */
+    static final class Clock {
+        /** What a wall clock without skew shows when a schedule begins: a moment in 2025. */
+        static final long START_MICROS = 1_750_000_000_000_000L;
+
+        private final Timeline time;
+        private final long ticksOffset;
+        private long skewMicros;
+
+        Clock(Timeline time, long skewMicros, long ticksOffset) {
+            this.time = time;
+            this.skewMicros = skewMicros;
+            this.ticksOffset = ticksOffset;
+        }
+
+        Now now() {
+            return new Now(wallMicros(), time.millis() + ticksOffset);
+        }
+
+        long wallMicros() {
+            return START_MICROS + time.now() + skewMicros;
+        }
+
+        long skewMicros() {
+            return skewMicros;
+        }
+
+        void setSkew(long micros) {
+            skewMicros = micros;
+        }
     }
 }

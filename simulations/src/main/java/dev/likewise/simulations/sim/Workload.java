@@ -1,19 +1,21 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** Users who tap, wait for answers, give up, and try again elsewhere. */
+/** Users who tap, wait for answers, give up, and try again at another node. */
 final class Workload {
     private static final int RETRIES_MAX = 3;
     private static final int PATIENCE_MAX_MILLIS = 2_000;
 
-    /** What a user knows of one key. */
+    /** What a user knows about one key. */
     private static final class Client {
         private HybridTimestamp session = HybridTimestamp.ZERO;
         private int open;
@@ -23,15 +25,12 @@ final class Workload {
     }
 
     private final World world;
-    private final WorkPlan plan;
+    private final Plan.Work plan;
     private final Seeded random;
     private final List<Attempt> attempts = new ArrayList<>();
-    private final NavigableMap<EdgeKey, Client> clients = new TreeMap<>();
+    private final NavigableMap<RegisterKey, Client> clients = new TreeMap<>();
     private boolean over;
-
-    /** Taps that are still to come. */
     private int planned;
-
     private int tapped;
 
     Workload(World world, Seeded random) {
@@ -56,22 +55,18 @@ final class Workload {
 
     private void tap() {
         planned--;
-        int pair = pair();
+        // With a window two pairs are tapped at a time, and after some taps the next two.
+        int pair = plan.window() > 0 ? tapped++ / plan.window() + random.below(2) : 0;
         int user = plan.window() > 0 ? pair : random.below(plan.users());
         int post = plan.window() > 0 ? pair % plan.posts() : random.below(plan.posts());
-        EdgeKey key = EdgeKey.like("p" + post, "u" + user);
+        RegisterKey key = RegisterKey.like("p" + post, "u" + user);
         int node = random.chance(plan.homePercent()) ? user % world.plan.nodes() : random.below(world.plan.nodes());
         long age = random.chance(plan.latePercent()) ? random.between(1, 2_000_000) : 0;
         tap(key, random.chance(plan.likePercent()), node, age, random.chance(plan.sessionPercent()));
     }
 
-    /** Two at a time, and after some taps the next two. */
-    private int pair() {
-        return plan.window() > 0 ? tapped++ / plan.window() + random.below(2) : 0;
-    }
-
     /** One tap of a user, with retries. */
-    void tap(EdgeKey key, boolean present, int node, long ageMicros, boolean withSession) {
+    void tap(RegisterKey key, boolean present, int node, long ageMicros, boolean withSession) {
         world.figures.increment(Figure.TAPS);
         Client client = clients.computeIfAbsent(key, first -> new Client());
         client.clean &= client.open == 0 && ageMicros == 0 && (withSession || !client.any);
@@ -80,7 +75,7 @@ final class Workload {
         submit(key, present, node, ageMicros, withSession ? client.session : HybridTimestamp.ZERO, RETRIES_MAX);
     }
 
-    private void submit(EdgeKey key, boolean present, int node, long age, HybridTimestamp session, int retries) {
+    private void submit(RegisterKey key, boolean present, int node, long age, HybridTimestamp session, int retries) {
         Client client = clients.get(key);
         client.open++;
         boolean lost = random.chance(plan.lostAnswerPercent());
@@ -128,38 +123,46 @@ final class Workload {
     }
 
     private void retry(Attempt attempt, int retries) {
-        Client client = clients.get(attempt.key);
+        Client client = clients.get(attempt.key());
         client.open--;
         client.clean = false;
         world.figures.increment(Figure.UNKNOWN);
         if (retries > 0 && !over && random.chance(plan.retryPercent())) {
             world.figures.increment(Figure.RETRIES);
             int node = random.below(world.plan.nodes());
-            submit(attempt.key, attempt.present, node, attempt.ageMicros, attempt.session, retries - 1);
+            submit(attempt.key(), attempt.present(), node, attempt.age, attempt.session(), retries - 1);
         }
     }
 
-    /** From now on nobody tries again. */
     void stopRetrying() {
         over = true;
     }
 
-    /** All requests ever made. */
+    /** All taps so far, each retry as one of its own. */
     List<Attempt> attempts() {
         return attempts;
     }
 
-    /** No request is under way, and none is still to come. */
+    /** Whether no tap is under way or planned. */
     boolean isIdle() {
         return planned == 0 && attempts.stream().noneMatch(attempt -> attempt.state() == Attempt.State.PENDING);
     }
 
+    /** Of each key, the written tap with the highest stamp. */
+    static Map<RegisterKey, Attempt> winners(Stream<Attempt> attempts) {
+        Map<RegisterKey, Attempt> winners = new TreeMap<>();
+        attempts.filter(Attempt::isWritten)
+                .forEach(attempt ->
+                        winners.merge(attempt.key(), attempt, (a, b) -> b.stamp().isAfter(a.stamp()) ? b : a));
+        return winners;
+    }
+
     /**
-     * Keys whose user always waited for a good answer and carried its version along, and what the last tap was: to such a
-     * user the last tap is what counts, wherever it was made.
+     * The last tap of each key whose user waited for every answer and carried the session along. For such a user the last
+     * tap must win, whichever node took it.
      */
-    NavigableMap<EdgeKey, Boolean> lastWishes() {
-        NavigableMap<EdgeKey, Boolean> wishes = new TreeMap<>();
+    Map<RegisterKey, Boolean> lastWishes() {
+        Map<RegisterKey, Boolean> wishes = new TreeMap<>();
         clients.forEach((key, client) -> {
             if (client.clean && client.any && client.open == 0) {
                 wishes.put(key, client.last);

@@ -1,14 +1,53 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.replication.replica.PurgeSettings;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** All there is in one schedule. */
+/** Everything in one schedule: nodes, network, virtual time, and the laws that watch them. */
 final class World {
+    /** Hears everything that happens, and throws {@link LawBroken} if a law does not hold. */
+    interface Judge {
+        /** A shard hears who the members are. */
+        default void members(SimNode node, int shard, MemberTable table) {}
+
+        /** A shard's replica is made from what the store holds. */
+        default void made(SimNode node, int shard) {}
+
+        /** A replica has made a step. */
+        void stepped(SimNode node, int shard, Now now, List<Input> inputs, Outcome outcome);
+
+        /** The commit of a step is in the store. */
+        void committed(SimNode node, Outcome outcome);
+
+        /** A sync has returned. */
+        default void synced(SimNode node) {}
+
+        /** The effects of a step are about to happen. */
+        void released(SimNode node, Outcome outcome);
+
+        /** All replicas of a node are made again, and know only what the store holds. */
+        default void remade(SimNode node) {}
+
+        /** A node's store was opened again, or has lost what was not synced. */
+        default void reloaded(SimNode node) {}
+
+        /** One end of a connection sends a frame. */
+        void written(SimNetwork.End end, Frame frame);
+
+        /** Something happens to a link. */
+        default void noted(SimNode node, LinkEvent event) {}
+    }
+
     final Plan plan;
     final Mutation mutation;
     final Timeline time = new Timeline();
@@ -17,16 +56,14 @@ final class World {
     final List<SimNode> nodes = new ArrayList<>();
     final Laws laws;
 
-    /** Who is told all that happens: the laws, or those of worlds in which disks are lost. */
+    /** {@link #laws}, or {@link LifeLaws} where disks are lost. */
     Judge judge;
 
     final SimNetwork network;
     final Crashes crashes;
-    /** What becomes of disks and replicas; null where nothing does. */
-    Lives lives;
 
-    /** Whether a test puts an old disk back, so that accusations are right. */
-    boolean forksPlanted;
+    /** Destroys disks and retires replicas; null where disks are sound. */
+    Lives lives;
 
     World(Plan plan, Mutation mutation, Seeded random, boolean told) {
         this.plan = plan;
@@ -44,30 +81,26 @@ final class World {
     }
 
     /**
-     * Each knows an earlier one, so that all are connected; some know more. Where a link stays cut or a node stays
-     * down for good all know all, or a node could lose the only one that it has ever heard of. Where tombstones are
-     * purged all founders know all founders: who has purged something before it has heard of another founder would have
-     * to make that one start over.
+     * Each founder knows an earlier one, so that all are connected; some know more. All founders know all founders in two
+     * cases. Where a link stays cut or a node stays down, a node could else lose its only peer. Where tombstones are purged,
+     * a node could else purge before it has heard of another founder, and would have to make that founder start over.
      */
     private List<String> peersOf(int index, Seeded random) {
         TreeSet<String> peers = new TreeSet<>();
         if (index > 0) {
             peers.add(SimNode.addressOf(random.below(index)));
         }
+        boolean all = plan.faults().needsAllPeers()
+                || plan.replicas().purge().ageMicros() < PurgeSettings.STANDARD.ageMicros();
         for (int other = 0; other < plan.founders(); other++) {
-            if (random.chance(50) || needsAllPeers()) {
+            if (random.chance(50) || all) {
                 peers.add(SimNode.addressOf(other));
             }
         }
         return List.copyOf(peers);
     }
 
-    private boolean needsAllPeers() {
-        return plan.faults().needsAllPeers()
-                || plan.replicas().purge().ageMicros() < PurgeSettings.STANDARD.ageMicros();
-    }
-
-    /** One is enough, if it is there. */
+    /** A node that joins needs one founder, if that founder surely runs. */
     private List<String> sponsorsOf(Seeded random) {
         if (plan.faults().needsAllPeers()) {
             return IntStream.range(0, plan.founders())
@@ -77,11 +110,15 @@ final class World {
         return List.of(SimNode.addressOf(random.below(plan.founders())));
     }
 
-    Optional<SimNode> nodeAt(String address) {
-        return nodes.stream().filter(node -> node.isAt(address)).findFirst();
-    }
-
     SimNode node(int index) {
         return nodes.get(index);
+    }
+
+    int shards() {
+        return plan.placement().shards();
+    }
+
+    int shardOf(RegisterKey key) {
+        return plan.placement().shardOf(key);
     }
 }

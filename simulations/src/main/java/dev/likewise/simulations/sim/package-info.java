@@ -1,12 +1,14 @@
 /**
- * The deterministic simulator: whole clusters on virtual time. One seed decides everything; the same seed is the same
- * schedule, event by event.
+ * The deterministic simulator: it runs whole clusters on virtual time. The seed decides everything, so the same seed gives the
+ * same schedule, event by event.
  *
- * <p>The code under test is the production {@link dev.likewise.replication.replica.Replica} and {@link
- * dev.likewise.replication.link.Gossip} with the store in memory; what is simulated is the driver around them ({@link
- * dev.likewise.simulations.sim.SimProcess}), the network, the disks' crashes and the clocks. What must hold is in {@link
- * dev.likewise.simulations.sim.Laws}.
+ * <p>A {@link dev.likewise.simulations.sim.Simulation} plays a {@link dev.likewise.simulations.sim.Plan} in a {@link
+ * dev.likewise.simulations.sim.World}. Under test are the production {@link dev.likewise.replication.replica.Replica}, {@link
+ * dev.likewise.replication.driver.ReplicaDriver} and {@link dev.likewise.replication.link.Gossip}. Simulated are threads,
+ * network, disks and clocks ({@link dev.likewise.simulations.sim.SimProcess}). {@link dev.likewise.simulations.sim.Laws} check
+ * each step, and a {@link dev.likewise.simulations.sim.Mutation} shows that a law can fail.
  *
- * <p>Nothing in here may look at a clock, a thread or a random number that does not come from the seed.
+ * <p>Code in this package reads no clock, starts no thread, and takes random numbers only from {@link
+ * dev.likewise.simulations.sim.Seeded}.
  */
 package dev.likewise.simulations.sim;

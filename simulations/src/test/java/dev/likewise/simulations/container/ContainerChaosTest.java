@@ -8,8 +8,8 @@ import dev.likewise.simulations.chaos.check.Check;
 import dev.likewise.simulations.chaos.check.Observed;
 import dev.likewise.simulations.chaos.fault.BasicFaults;
 import dev.likewise.simulations.chaos.fault.Fault;
+import dev.likewise.simulations.chaos.fault.Fault.CountLane;
 import dev.likewise.simulations.chaos.fault.Fault.Injected;
-import dev.likewise.simulations.chaos.fault.Fault.Lane;
 import dev.likewise.simulations.chaos.history.Entry;
 import dev.likewise.simulations.chaos.history.HistoryFile;
 import dev.likewise.simulations.chaos.history.Recorder;
@@ -47,11 +47,11 @@ class ContainerChaosTest {
             Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED);
             BasicFaults basic = new BasicFaults(cluster);
             List<Fault> faults = List.of(
-                    Fault.of("isolate", Lane.LINKS, basic::isolate),
-                    Fault.of("kill", Lane.NODES, basic::kill),
-                    Fault.of("pause", Lane.NODES, basic::pause),
-                    Fault.of("restart", Lane.NODES, basic::rollingRestart),
-                    Fault.of("upgrade", Lane.NODES, random -> upgrade(cluster, soundLinks)));
+                    Fault.of("isolate", CountLane.LINKS, basic::isolate),
+                    Fault.of("kill", CountLane.NODES, basic::kill),
+                    Fault.of("pause", CountLane.NODES, basic::pause),
+                    Fault.of("restart", CountLane.NODES, basic::rollingRestart),
+                    Fault.of("upgrade", CountLane.NODES, random -> upgrade(cluster, soundLinks)));
             new Run(plan, cluster, recorder, new Http(), words -> {}).play(faults, soundLinks);
         }
 

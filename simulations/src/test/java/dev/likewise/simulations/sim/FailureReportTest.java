@@ -13,7 +13,7 @@ class FailureReportTest {
     void failureBeginsWithTheSeedAndEndsWithTheCommandThatRepeatsIt() {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Swarm swarm = new Swarm(new PrintStream(told, true, StandardCharsets.UTF_8));
-        Swarm.Failure found = Mutations.firstNoticed(Mutation.NO_CORRECTION).orElseThrow();
+        Swarm.Failure found = Swarm.firstNoticed(Mutation.NO_CORRECTION).orElseThrow();
         swarm.tell(found, Mutation.NO_CORRECTION);
         String[] lines = told.toString(StandardCharsets.UTF_8).split("\n", -1);
         assertThat(lines[0])

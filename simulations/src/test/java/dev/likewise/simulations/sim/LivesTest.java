@@ -41,8 +41,8 @@ class LivesTest {
     }
 
     private static long digest(long seed) {
-        LifeSimulation simulation = LifeSimulation.of(seed, Mutation.NONE, false);
+        Simulation simulation = Course.LIVES.of(seed, Mutation.NONE, false);
         simulation.run();
-        return simulation.world().story.digest();
+        return simulation.world.story.digest();
     }
 }

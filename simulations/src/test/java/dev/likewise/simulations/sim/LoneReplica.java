@@ -1,24 +1,24 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.memory.MemoryNodeStore;
-import dev.likewise.replication.port.StoredRecord;
-import dev.likewise.replication.replica.Beginning;
 import dev.likewise.replication.replica.BrokenRule;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.Replica;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.List;
 
 /** One replica and its store, without a network: records are handed to it as a test likes. */
 final class LoneReplica {
-    static final EdgeKey KEY = EdgeKey.like("post", "user");
+    static final RegisterKey KEY = RegisterKey.like("post", "user");
 
     private static final ReplicaSettings SETTINGS = ReplicaSettings.STANDARD;
 
@@ -26,7 +26,7 @@ final class LoneReplica {
     private final BrokenRule broken;
     private MemoryNodeStore store;
     private Replica replica;
-    private long micros = SimClock.START_MICROS;
+    private long micros = Timeline.Clock.START_MICROS;
 
     /**
      * @param broken the rule that it breaks, null for none
@@ -66,7 +66,7 @@ final class LoneReplica {
     }
 
     void tap(boolean present) {
-        step(new Input.Tap(KEY, present, HybridTimestamp.ZERO, 0, "context"));
+        step(new Input.Tap(KEY, present, HybridTimestamp.ZERO, 0));
     }
 
     /** All that is in its log of its own. */
@@ -95,10 +95,10 @@ final class LoneReplica {
     }
 
     boolean isLiked() {
-        return store.shard(0).registers(List.of(KEY)).get(0).edge().present();
+        return store.shard(0).registers(List.of(KEY)).get(0).register().present();
     }
 
-    /** The edge and the columns, to be compared. */
+    /** The register and the columns, to be compared. */
     List<Object> state() {
         return List.of(store.shard(0).registers(List.of(KEY)), store.shard(0).columns(KEY.subject()));
     }

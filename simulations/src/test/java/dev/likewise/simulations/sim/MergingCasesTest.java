@@ -2,9 +2,9 @@ package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.replication.port.StoredRecord;
 import dev.likewise.replication.replica.BrokenRule;
 import dev.likewise.replication.replica.Outcome.Fault;
+import dev.likewise.replication.store.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

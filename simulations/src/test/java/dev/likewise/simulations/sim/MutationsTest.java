@@ -15,7 +15,7 @@ class MutationsTest {
     @ParameterizedTest
     @MethodSource("quick")
     void brokenRuleIsNoticed(Mutation mutation) {
-        assertThat(Mutations.noticed(mutation))
+        assertThat(Swarm.noticed(mutation))
                 .as("within %s seeds", mutation.seeds())
                 .isPresent();
     }

@@ -28,8 +28,8 @@ class SwarmTest {
     }
 
     private static long digest(long seed, boolean told) {
-        Simulation simulation = Simulation.of(seed, Mutation.NONE, told);
+        Simulation simulation = Course.SOUND_DISKS.of(seed, Mutation.NONE, told);
         simulation.run();
-        return simulation.digest();
+        return simulation.world.story.digest();
     }
 }

@@ -1,14 +1,7 @@
 package dev.likewise.node.http.admin;
 
-import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.Backups;
-import dev.likewise.node.api.Faults;
-import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.Retirements;
-import dev.likewise.node.api.Scraper;
-import dev.likewise.node.api.Taps;
-import dev.likewise.node.http.server.Json;
+import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -17,106 +10,99 @@ import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Status;
+import dev.likewise.node.json.JsonText;
 import io.netty.handler.codec.http.HttpMethod;
-import java.time.Clock;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
 
-/** The admin port's routing table. */
+/** The routing table of the admin port. */
 public final class AdminApi {
+    private static final HeaderBlock JSON =
+            HeaderBlock.of("Content-Type", "application/json", "Cache-Control", "no-store");
+
     private AdminApi() {}
 
     /**
      * All routes, in the order of the documentation.
      *
-     * @param audits audits of the store
-     * @param retirements takes replicas out of the cluster
-     * @param backups copies the store
-     * @param faults there only in development and chaos modes
-     * @param config the effective settings, secrets masked
-     * @param hot the posts that are tapped most
-     * @param scraper all metrics
+     * @param pool runs what reads the disk
      */
-    public static List<RouteSpec> routes(
-            NodeView view,
-            Taps taps,
-            Audits audits,
-            Retirements retirements,
-            Backups backups,
-            Optional<Faults> faults,
-            SortedMap<String, String> config,
-            HotPosts hot,
-            Scraper scraper,
-            ReadPool pool,
-            Clock clock) {
-        Readiness readiness = new Readiness(view, taps);
-        AuditRoutes auditRoutes = new AuditRoutes(audits);
+    public static List<RouteSpec> routes(HttpBackend backend, ReadPool pool) {
+        StatusRoutes node = new StatusRoutes(backend, pool);
+        AuditRoutes audits = new AuditRoutes(backend.audits());
+        ChangeRoutes changes = new ChangeRoutes(backend.view(), backend.retirements(), backend.backups());
         List<RouteSpec> routes = new ArrayList<>(List.of(
-                RouteSpec.get("/healthz", fixed(Json.object(json -> json.writeStringField("status", "ok")))),
-                RouteSpec.get("/readyz", readiness),
-                RouteSpec.get("/metrics", Media.TEXT, new MetricsRoute(scraper, pool)),
-                RouteSpec.get("/v1/admin/top", new TopRoute(hot)),
-                RouteSpec.get("/v1/admin/status", new StatusRoute(view, audits, readiness, clock)),
-                RouteSpec.get("/v1/admin/peers", new PeersRoute(view)),
-                RouteSpec.get("/v1/admin/members", new MembersRoute(view)),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", new RetireRoute(view, retirements)),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", new BackupRoute(backups)),
-                RouteSpec.get("/v1/admin/state", new StateRoute(view, pool)),
-                RouteSpec.get("/v1/admin/config", fixed(settings(config))),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", auditRoutes::start),
-                RouteSpec.get("/v1/admin/audits/{audit}", auditRoutes::get)));
-        routes.addAll(faults.map(present -> faultRoutes(view, present)).orElseGet(AdminApi::noFaultRoutes));
+                RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
+                RouteSpec.get("/readyz", node::readiness),
+                RouteSpec.get("/metrics", Media.TEXT, new MetricsRoute(backend.observed().scraper(), pool)),
+                RouteSpec.get("/v1/admin/top", node::top),
+                RouteSpec.get("/v1/admin/status", node::status),
+                RouteSpec.get("/v1/admin/peers", node::peers),
+                RouteSpec.get("/v1/admin/members", node::members),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
+                RouteSpec.get("/v1/admin/state", node::digests),
+                RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", backend.config()))),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", audits::start),
+                RouteSpec.get("/v1/admin/audits/{audit}", audits::get)));
+        routes.addAll(backend.faults()
+                .map(faults -> faultRoutes(new FaultRoutes(backend.view(), faults)))
+                .orElseGet(AdminApi::noFaultRoutes));
         return List.copyOf(routes);
     }
 
-    /** As if there were nothing there, but saying how to get it. */
+    private static List<RouteSpec> faultRoutes(FaultRoutes faults) {
+        return faultRoutes(
+                faults::links,
+                faults::link,
+                faults::putLink,
+                faults::healLink,
+                faults::clock,
+                faults::putClock,
+                faults::disk,
+                faults::putDisk,
+                faults::healDisk);
+    }
+
+    /** A node without chaos answers 404, and says how to enable faults. */
     private static List<RouteSpec> noFaultRoutes() {
         Route none = (request, responder) -> {
             throw new ProblemException(
                     ProblemType.NOT_FOUND, "this node runs without chaos; start it with --chaos true");
         };
+        return faultRoutes(none, none, none, none, none, none, none, none, none);
+    }
+
+    private static List<RouteSpec> faultRoutes(
+            Route links,
+            Route link,
+            Route putLink,
+            Route healLink,
+            Route clock,
+            Route putClock,
+            Route disk,
+            Route putDisk,
+            Route healDisk) {
         return List.of(
-                RouteSpec.get("/v1/admin/links", none),
-                RouteSpec.get("/v1/admin/links/{peer}", none),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", none),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", none),
-                RouteSpec.get("/v1/admin/clock", none),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", none),
-                RouteSpec.get("/v1/admin/disk", none),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", none),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", none));
+                RouteSpec.get("/v1/admin/links", links),
+                RouteSpec.get("/v1/admin/links/{peer}", link),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", putLink),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", healLink),
+                RouteSpec.get("/v1/admin/clock", clock),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", putClock),
+                RouteSpec.get("/v1/admin/disk", disk),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", putDisk),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", healDisk));
     }
 
-    private static List<RouteSpec> faultRoutes(NodeView view, Faults faults) {
-        LinksRoutes links = new LinksRoutes(view, faults);
-        ClockRoutes clock = new ClockRoutes(faults);
-        DiskRoutes disk = new DiskRoutes(faults);
-        return List.of(
-                RouteSpec.get("/v1/admin/links", links::list),
-                RouteSpec.get("/v1/admin/links/{peer}", links::get),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", links::put),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", links::delete),
-                RouteSpec.get("/v1/admin/clock", clock::get),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", clock::put),
-                RouteSpec.get("/v1/admin/disk", disk::get),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", disk::put),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", disk::delete));
+    private static Route fixed(Object body) {
+        return (request, responder) -> responder.respond(json(Status.OK, body));
     }
 
-    private static byte[] settings(SortedMap<String, String> config) {
-        return Json.object(json -> {
-            json.writeObjectFieldStart("settings");
-            for (Map.Entry<String, String> setting : config.entrySet()) {
-                json.writeStringField(setting.getKey(), setting.getValue());
-            }
-            json.writeEndObject();
-        });
-    }
-
-    private static Route fixed(byte[] json) {
-        return (request, responder) -> responder.respond(Response.of(Status.OK, AdminHeaders.JSON, json));
+    /** An answer that no cache keeps. */
+    static Response json(Status status, Object body) {
+        return Response.of(status, JSON, JsonText.of(body).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -7,22 +7,15 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Status;
 import java.util.Set;
 
-/** {@code /v1/admin/audit}: beginning audits and looking at what they find. */
-final class AuditRoutes {
+/** {@code /v1/admin/audit}: begins audits and shows their reports. */
+record AuditRoutes(Audits audits) {
     private static final String POSTS = "posts";
     private static final String REPAIR = "repair";
 
-    private final Audits audits;
-
-    AuditRoutes(Audits audits) {
-        this.audits = audits;
-    }
-
-    /** Where an audit is looked at. */
+    /** The path of an audit's report. */
     static String location(String id) {
         return "/v1/admin/audits/" + id;
     }
@@ -37,12 +30,11 @@ final class AuditRoutes {
             throw new ProblemException(ProblemType.AUDIT_RUNNING, "another audit is under way: see " + location)
                     .with("Location", location);
         }
-        responder.respond(Response.of(Status.ACCEPTED, AdminHeaders.JSON, AuditJson.of(find(started.id())))
-                .with("Location", location));
+        responder.respond(AdminApi.json(Status.ACCEPTED, find(started.id())).with("Location", location));
     }
 
     void get(Request request, Responder responder) {
-        responder.respond(Response.of(Status.OK, AdminHeaders.JSON, AuditJson.of(find(request.pathText("audit")))));
+        responder.respond(AdminApi.json(Status.OK, find(request.pathText("audit"))));
     }
 
     private AuditReport find(String id) {

@@ -1,4 +1,2 @@
-/**
- * The admin port: how the node does, and faults put on its links on purpose. Talks to {@code node.api} and the server kit only.
- */
+/** The admin port: the state of a node, changes that operators make, and injected faults. */
 package dev.likewise.node.http.admin;

@@ -1,10 +1,10 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.files.WatchedFiles;
-import dev.likewise.node.http.counts.HttpCounters;
-import dev.likewise.node.http.counts.TokenFault;
 import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.Request;
+import dev.likewise.node.security.WatchedFiles;
 import java.util.Set;
 
 /**

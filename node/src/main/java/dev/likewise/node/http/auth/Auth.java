@@ -1,11 +1,11 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import com.github.benmanes.caffeine.cache.Ticker;
-import dev.likewise.node.files.FileWatch;
-import dev.likewise.node.files.WatchedFiles;
-import dev.likewise.node.http.counts.HttpCounters;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,7 +23,7 @@ public final class Auth implements AutoCloseable {
     private final Optional<Gate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
     private final Optional<BoundedThreads> pool;
-    private final FileWatch watch;
+    private final WatchedFiles.Poller watch;
 
     private Auth(AuthSettings settings, Clock clock, Ticker ticker, HttpCounters counters) throws IOException {
         Optional<WatchedFiles<TokenMemory>> memory = Optional.empty();
@@ -45,7 +45,7 @@ public final class Auth implements AutoCloseable {
                 ? new BearerCredentials(memory.get(), pool.orElseThrow(), counters)
                 : new ClaimedCredentials();
         users = new Users(credentials, settings.likersVisibility());
-        watch = new FileWatch("likewise-auth-files", LOOK_MILLIS, files);
+        watch = new WatchedFiles.Poller("likewise-auth-files", LOOK_MILLIS, files);
     }
 
     /**

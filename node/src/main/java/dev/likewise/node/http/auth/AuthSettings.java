@@ -1,5 +1,6 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.files.WatchedFiles;
-import dev.likewise.node.http.counts.HttpCounters;
-import dev.likewise.node.http.counts.TokenFault;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Responses;
-import dev.likewise.node.log.Unforeseen;
+import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.security.WatchedFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +137,7 @@ final class BearerCredentials implements Credentials {
             return new Verdict(null, e);
         } catch (RuntimeException e) {
             // Whoever waits has to be answered, also if this is a bug.
-            Unforeseen.error(LOG, "A token could not be checked", e);
+            SafeLog.error(LOG, "A token could not be checked", e);
             return new Verdict(null, RejectedToken.forNow(null, "the token cannot be checked"));
         }
     }

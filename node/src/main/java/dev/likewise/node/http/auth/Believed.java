@@ -1,7 +1,7 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.http.counts.TokenFault;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 
 /**
  * What a token proves, and when.

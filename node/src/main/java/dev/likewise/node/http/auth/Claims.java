@@ -1,8 +1,9 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.crdt.Ids;
-import dev.likewise.node.http.counts.TokenFault;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

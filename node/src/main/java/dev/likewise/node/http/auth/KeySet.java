@@ -1,7 +1,7 @@
 package dev.likewise.node.http.auth;
 
 import com.nimbusds.jose.JWSHeader;
-import dev.likewise.node.http.counts.TokenFault;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.List;
 
 /** All keys whose signatures are believed. Immutable. */

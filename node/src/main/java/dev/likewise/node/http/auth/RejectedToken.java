@@ -1,6 +1,6 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.http.counts.TokenFault;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 
 /**
  * A token that is not believed. Without a stack trace: hostile clients must not be able to make it expensive, and it is

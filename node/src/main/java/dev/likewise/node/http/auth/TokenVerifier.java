@@ -4,7 +4,7 @@ import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
-import dev.likewise.node.http.counts.TokenFault;
+import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.text.ParseException;
 import java.util.List;
 import java.util.Locale;

@@ -6,7 +6,7 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.likes.Authors;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.replication.feed.FeedPage;
-import dev.likewise.replication.feed.TrimmedException;
+import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public final class Authors {
     /** The author; empty if nobody was named. */
     public Optional<String> of(String post) {
         return named(post).stream()
-                .max(Comparator.comparing(named -> named.edge().stamp()))
+                .max(Comparator.comparing(named -> named.register().stamp()))
                 .map(PresentMember::member);
     }
 

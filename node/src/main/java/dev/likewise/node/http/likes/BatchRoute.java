@@ -1,6 +1,6 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
@@ -9,20 +9,22 @@ import dev.likewise.node.http.server.Route;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code POST /v1/likes:batch}: taps of many users at once, a line each, for systems in front of this one. A node that has much to do
- * turns a batch away before it is read, so that single taps go on.
+ * {@code POST /v1/likes:batch}: taps of many users, one on each line, for back ends. A busy node refuses a batch before it reads the
+ * body, so that single taps keep their room.
  */
 final class BatchRoute implements Route {
     private static final String SCOPE = "likes:batch";
     private static final int RETRY_SECONDS = 1;
 
     private final Services services;
+    private final TapFields fields;
     private final int batchesMax;
     private final AtomicInteger underWay = new AtomicInteger();
 
-    /** @param batchesMax how many are worked on at once */
+    /** @param batchesMax the most batches that run at once */
     BatchRoute(Services services, int batchesMax) {
         this.services = services;
+        this.fields = new TapFields(services);
         this.batchesMax = batchesMax;
     }
 
@@ -30,10 +32,10 @@ final class BatchRoute implements Route {
     public void admit(Request request) {
         services.users().requireClaim(request);
         if (services.taps().refusal().isPresent()) {
-            throw Taking.notWritable(services.taps());
+            throw TapService.notWritable(services.taps());
         }
         if (services.taps().isBusy()) {
-            throw Taking.overloaded();
+            throw TapService.overloaded();
         }
         if (underWay.get() >= batchesMax) {
             throw tooMany();
@@ -47,16 +49,16 @@ final class BatchRoute implements Route {
             underWay.decrementAndGet();
             throw tooMany();
         }
-        BatchCall call = new BatchCall(services, responder, request.readAfter(), underWay::decrementAndGet);
+        Batch batch = new Batch(services, responder, underWay::decrementAndGet);
         try {
-            services.pool().run(responder, () -> call.start(request.body()));
+            services.pool().run(responder, () -> batch.start(request.body(), fields, request.readAfter()));
         } catch (ProblemException shed) {
             underWay.decrementAndGet();
             throw shed;
         }
     }
 
-    private ProblemException tooMany() {
+    private static ProblemException tooMany() {
         return new ProblemException(ProblemType.OVERLOADED, "too many batches are under way")
                 .retryAfter(RETRY_SECONDS)
                 .shed(ShedReason.BATCHES);

@@ -1,13 +1,12 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
-import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Responses;
-import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.TapResult;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -17,9 +16,9 @@ import java.util.function.Supplier;
  * and answered once all are durable; where one fails the others may stand, and asking for the same again puts it right. On the
  * responder's executor from the first answer on.
  */
-final class Choices implements PendingTap {
+final class Choices {
     /** One register, and what it shall say. */
-    record Choice(EdgeKey key, boolean present) {}
+    record Choice(RegisterKey key, boolean present) {}
 
     private final Services services;
     private final Responder responder;
@@ -48,38 +47,34 @@ final class Choices implements PendingTap {
             responder.respond(done.get());
             return;
         }
-        Choice choice = choices.get(written);
-        Taking.take(services.taps(), new Input.Tap(choice.key(), choice.present(), HybridTimestamp.ZERO, 0, this));
+        TapService.submit(services.taps(), new Tap(choices.get(written)));
     }
 
-    @Override
-    public Executor executor() {
-        return responder.executor();
-    }
+    /** One choice on its way. */
+    private final class Tap extends PendingTap {
+        private Tap(Choice choice) {
+            super(TapRequest.plain(choice.key(), choice.present(), new TapRequest.Age(0, readAfter, readAt)));
+        }
 
-    @Override
-    public long agedUntil() {
-        return readAfter;
-    }
+        @Override
+        public Executor executor() {
+            return responder.executor();
+        }
 
-    @Override
-    public long readAt() {
-        return readAt;
-    }
+        @Override
+        public void complete(TapResult result) {
+            Responses.guard(responder, () -> {
+                if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+                    throw TapService.clockRefused();
+                }
+                written++;
+                next();
+            });
+        }
 
-    @Override
-    public void complete(TapResult result) {
-        Responses.guard(responder, () -> {
-            if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
-                throw Taking.clockRefused();
-            }
-            written++;
-            next();
-        });
-    }
-
-    @Override
-    public void fail(String reason) {
-        responder.respond(Taking.unknown(reason).response());
+        @Override
+        public void fail(String reason) {
+            responder.respond(TapService.unknown(reason).response());
+        }
     }
 }

@@ -1,9 +1,11 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
@@ -11,7 +13,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 
 /**
@@ -53,20 +55,20 @@ final class CountRoute implements Route {
      * @param sampled whether they are shown who likes it
      */
     private record Asked(Request request, Subject post, String user, Session session, boolean sampled) {
-        EdgeKey key() {
-            return new EdgeKey(post, user);
+        RegisterKey key() {
+            return new RegisterKey(post, user);
         }
 
-        Sight sight(Register register) {
-            return Sight.of(register, session.tapOn(post.id()));
+        SessionOverlay sight(StoredRegister stored) {
+            return SessionOverlay.of(stored, session.tapOn(post.id()));
         }
     }
 
     /** The answer, {@code null} if it takes a read. Never blocks. */
     private Response fromMemory(Asked asked) {
         Subject post = asked.post();
-        Register like = asked.user() == null
-                ? Register.NONE
+        StoredRegister like = asked.user() == null
+                ? StoredRegister.NONE
                 : services.reads().registersInMemory(List.of(asked.key())).get(0);
         // After the register: what arrives in between is then counted twice for once, rather than missed by who did it.
         PnVector columns = services.reads().publishedColumns(post);
@@ -75,7 +77,7 @@ final class CountRoute implements Route {
         if (like == null || columns == null || hidden == HiddenCounts.Known.UNKNOWN) {
             return null;
         }
-        Sight sight = asked.sight(like);
+        SessionOverlay sight = asked.sight(like);
         if (hidden == HiddenCounts.Known.YES) {
             return answer(asked, hidden(post), sight);
         }
@@ -86,10 +88,10 @@ final class CountRoute implements Route {
     /** As {@link #fromMemory}; may block. */
     private Response read(Asked asked) {
         Subject post = asked.post();
-        Register like = asked.user() == null
-                ? Register.NONE
+        StoredRegister like = asked.user() == null
+                ? StoredRegister.NONE
                 : services.reads().registers(List.of(asked.key())).get(0);
-        Sight sight = asked.sight(like);
+        SessionOverlay sight = asked.sight(like);
         PnVector columns = services.reads().columns(post);
         if (services.hidden().isHidden(post.id(), asked.user())) {
             return answer(asked, hidden(post), sight);
@@ -98,7 +100,7 @@ final class CountRoute implements Route {
         return answer(asked, count(post, columns, sight, sample), sight);
     }
 
-    private Response answer(Asked asked, JsonBytes json, Sight sight) {
+    private Response answer(Asked asked, JsonBytes json, SessionOverlay sight) {
         return asked.user() == null ? forAll(asked.request(), json) : forUser(asked, json, sight);
     }
 
@@ -116,13 +118,13 @@ final class CountRoute implements Route {
                 .with(EntityTag.HEADER, tag);
     }
 
-    private Response forUser(Asked asked, JsonBytes json, Sight sight) {
+    private Response forUser(Asked asked, JsonBytes json, SessionOverlay sight) {
         LikesJson.liked(fresh(json, services.view().freshness()), sight);
         return Response.of(Status.OK, Headers.PRIVATE, json.raw('}'))
                 .with(Headers.SESSION, SessionToken.encode(asked.user(), asked.session()));
     }
 
-    private static JsonBytes count(Subject post, PnVector columns, Sight sight, List<String> sample) {
+    private static JsonBytes count(Subject post, PnVector columns, SessionOverlay sight, List<String> sample) {
         return count(post, Math.max(0, columns.raw() + sight.delta()), sample);
     }
 

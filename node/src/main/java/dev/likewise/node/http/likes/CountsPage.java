@@ -1,13 +1,15 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -25,7 +27,7 @@ final class CountsPage {
     /** {@code null} where that is not known yet. */
     private List<Boolean> hidden;
     /** Of the user's likes, with {@code null} for those not known yet; none where there is no user. */
-    private List<Register> likes = List.of();
+    private List<StoredRegister> likes = List.of();
 
     /** @param user {@code null} for nobody in particular */
     CountsPage(Services services, List<String> posts, String user, Session session) {
@@ -67,15 +69,15 @@ final class CountsPage {
                 .filter(i -> likes.get(i) == null)
                 .boxed()
                 .toList();
-        List<Register> read =
+        List<StoredRegister> read =
                 services.reads().registers(keys(missing.stream().map(posts::get).toList()));
         for (int i = 0; i < read.size(); i++) {
             likes.set(missing.get(i), read.get(i));
         }
     }
 
-    private List<EdgeKey> keys(List<String> some) {
-        return some.stream().map(post -> EdgeKey.like(post, user)).toList();
+    private List<RegisterKey> keys(List<String> some) {
+        return some.stream().map(post -> RegisterKey.like(post, user)).toList();
     }
 
     private Subject post(int i) {
@@ -93,7 +95,7 @@ final class CountsPage {
             if (user == null) {
                 LikesJson.count(json, columns[i].count(), hidden.get(i));
             } else {
-                Sight sight = Sight.of(likes.get(i), session.tapOn(posts.get(i)));
+                SessionOverlay sight = SessionOverlay.of(likes.get(i), session.tapOn(posts.get(i)));
                 LikesJson.count(json, Math.max(0, columns[i].raw() + sight.delta()), hidden.get(i));
                 LikesJson.liked(json, sight);
             }

@@ -1,8 +1,8 @@
 package dev.likewise.node.http.likes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
@@ -25,7 +25,7 @@ final class EdgeRoute implements Route {
 
     @Override
     public void handle(Request request, Responder responder) {
-        EdgeKey key = EdgeKey.like(request.pathId("post"), request.pathId("user"));
+        RegisterKey key = RegisterKey.like(request.pathId("post"), request.pathId("user"));
         services.users().requireScope(request, "inspect");
         services.pool()
                 .run(
@@ -38,38 +38,38 @@ final class EdgeRoute implements Route {
                                         services.reads()
                                                 .registers(List.of(key))
                                                 .get(0)
-                                                .edge()))));
+                                                .register()))));
     }
 
-    private static byte[] json(EdgeKey key, Edge edge) {
+    private static byte[] json(RegisterKey key, Register register) {
         return Json.object(json -> {
             json.writeStringField("post", key.subject().id());
             json.writeStringField("user", key.member());
-            json.writeBooleanField("present", edge.present());
-            if (edge.isNever()) {
+            json.writeBooleanField("present", register.present());
+            if (register.isNever()) {
                 json.writeNullField("version");
             } else {
-                version(json, edge);
+                version(json, register);
             }
             json.writeObjectFieldStart("credits");
-            for (Map.Entry<ReplicaId, Integer> credit : credits(edge).entrySet()) {
+            for (Map.Entry<ReplicaId, Integer> credit : credits(register).entrySet()) {
                 json.writeNumberField(credit.getKey().toString(), credit.getValue());
             }
             json.writeEndObject();
         });
     }
 
-    private static Map<ReplicaId, Integer> credits(Edge edge) {
+    private static Map<ReplicaId, Integer> credits(Register register) {
         Map<ReplicaId, Integer> credits = new TreeMap<>();
-        edge.credits().forEach(credits::put);
+        register.credits().forEach(credits::put);
         return credits;
     }
 
-    private static void version(JsonGenerator json, Edge edge) throws IOException {
-        ReplicaId replica = edge.stamp().replica();
-        json.writeStringField("version", edge.stamp().toString());
-        json.writeStringField("at", FreshnessText.rfc3339(edge.stamp().time()));
-        json.writeNumberField("counter", edge.stamp().time().counter());
+    private static void version(JsonGenerator json, Register register) throws IOException {
+        ReplicaId replica = register.stamp().replica();
+        json.writeStringField("version", register.stamp().toString());
+        json.writeStringField("at", FreshnessText.rfc3339(register.stamp().time()));
+        json.writeNumberField("counter", register.stamp().time().counter());
         json.writeStringField("region", replica.region());
         json.writeStringField("replica", replica.toString());
     }

@@ -1,10 +1,10 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,13 +32,13 @@ public final class HiddenCounts {
     }
 
     /** The register that says that a post's count is hidden by its author. */
-    static EdgeKey ofPost(String post) {
-        return new EdgeKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
+    static RegisterKey ofPost(String post) {
+        return new RegisterKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
     }
 
     /** The register that says that a user wants to see no counts. */
-    static EdgeKey ofViewer(String user) {
-        return new EdgeKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
+    static RegisterKey ofViewer(String user) {
+        return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
     }
 
     /**
@@ -55,12 +55,12 @@ public final class HiddenCounts {
         return byPost == Known.YES ? Known.UNKNOWN : inMemory(ofViewer(viewer));
     }
 
-    private Known inMemory(EdgeKey key) {
-        Register known = reads.registersInMemory(List.of(key)).get(0);
+    private Known inMemory(RegisterKey key) {
+        StoredRegister known = reads.registersInMemory(List.of(key)).get(0);
         if (known == null) {
             return Known.UNKNOWN;
         }
-        return known.edge().present() ? Known.YES : Known.NO;
+        return known.register().present() ? Known.YES : Known.NO;
     }
 
     /** As {@link #inMemory}; may block. */
@@ -74,11 +74,11 @@ public final class HiddenCounts {
 
     /** As {@link #inMemory(String, String)} of many posts at once, {@code null} if it takes a read. */
     List<Boolean> inMemory(List<String> posts, String viewer) {
-        List<Register> known = reads.registersInMemory(keys(posts, viewer));
+        List<StoredRegister> known = reads.registersInMemory(keys(posts, viewer));
         if (known.contains(null)) {
             return null;
         }
-        if (viewer != null && known.get(posts.size()).edge().present()) {
+        if (viewer != null && known.get(posts.size()).register().present()) {
             return Collections.nCopies(posts.size(), true);
         }
         List<Boolean> hidden = present(known.subList(0, posts.size()));
@@ -87,8 +87,8 @@ public final class HiddenCounts {
 
     /** As {@link #isHidden} of many posts at once. */
     List<Boolean> areHidden(List<String> posts, String viewer) {
-        List<Register> known = reads.registers(keys(posts, viewer));
-        if (viewer != null && known.get(posts.size()).edge().present()) {
+        List<StoredRegister> known = reads.registers(keys(posts, viewer));
+        if (viewer != null && known.get(posts.size()).register().present()) {
             return Collections.nCopies(posts.size(), true);
         }
         List<Boolean> hidden = present(known.subList(0, posts.size()));
@@ -101,8 +101,8 @@ public final class HiddenCounts {
     }
 
     /** Those of the posts, and behind them the viewer's, if there is one. */
-    private static List<EdgeKey> keys(List<String> posts, String viewer) {
-        List<EdgeKey> keys = new ArrayList<>(posts.size() + 1);
+    private static List<RegisterKey> keys(List<String> posts, String viewer) {
+        List<RegisterKey> keys = new ArrayList<>(posts.size() + 1);
         posts.forEach(post -> keys.add(ofPost(post)));
         if (viewer != null) {
             keys.add(ofViewer(viewer));
@@ -110,14 +110,14 @@ public final class HiddenCounts {
         return keys;
     }
 
-    private static List<Boolean> present(List<Register> registers) {
+    private static List<Boolean> present(List<StoredRegister> registers) {
         List<Boolean> present = new ArrayList<>(registers.size());
-        registers.forEach(register -> present.add(register.edge().present()));
+        registers.forEach(stored -> present.add(stored.register().present()));
         return present;
     }
 
     /** Whether a register says yes; may block. */
-    boolean isPresent(EdgeKey key) {
-        return reads.registers(List.of(key)).get(0).edge().present();
+    boolean isPresent(RegisterKey key) {
+        return reads.registers(List.of(key)).get(0).register().present();
     }
 }

@@ -1,7 +1,10 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.http.likes.TapService.Reply;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Responses;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,32 +14,66 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The idempotency keys of taps that are not answered yet. Of two taps under one key the second waits for the first's answer, and
- * then finds its receipt; or, if the first left none, goes first itself. Bounded by the requests that a server takes at all. Safe
- * for all threads.
+ * The idempotency keys of taps without an answer yet. A second tap under the same key waits for the answer to the first one, and
+ * then finds its receipt. The server's limit for requests bounds the number of keys. Safe for all threads.
  */
 public final class InFlight {
     private static final long WAIT_MILLIS = 1_000;
     private static final int RETRY_SECONDS = 1;
 
+    /** Without the fingerprint: a different request under the same key must wait too, before it is refused. */
+    private record Claim(String user, ReceiptKey key) {
+        Claim(TapRequest tap) {
+            this(tap.user(), tap.receiptKey().orElseThrow());
+        }
+    }
+
     private final ConcurrentHashMap<Claim, CompletableFuture<Void>> claims = new ConcurrentHashMap<>();
 
     /**
-     * Goes on when no other tap under this key is under way; answers 409 if that takes more than a second.
+     * Claims the key of a tap, after a wait if another tap has it. Answers 409 after more than a second.
      *
-     * @param claimed told the reply that ends the claim: at once, or later on its executor
+     * @param claimed gets a reply that also releases the key; called on this thread, or later on the reply's executor
      */
-    void claim(IdempotencyKey key, TapReply reply, Consumer<TapReply> claimed) {
-        claim(key, reply, claimed, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));
+    void claim(TapRequest tap, Reply reply, Consumer<Reply> claimed) {
+        claim(tap, reply, claimed, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS));
+    }
+
+    private void claim(TapRequest tap, Reply reply, Consumer<Reply> claimed, long deadline) {
+        Claim claim = new Claim(tap);
+        CompletableFuture<Void> mine = new CompletableFuture<>();
+        CompletableFuture<Void> other = claims.putIfAbsent(claim, mine);
+        if (other == null) {
+            Reply releasing = new Releasing(reply, () -> release(claim, mine));
+            Responses.guard(releasing, () -> claimed.accept(releasing));
+            return;
+        }
+        other.copy()
+                .orTimeout(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
+                .whenCompleteAsync(
+                        (done, late) -> {
+                            if (late == null) {
+                                claim(tap, reply, claimed, deadline);
+                            } else {
+                                reply.refuse(busy(reply.keyName()));
+                            }
+                        },
+                        reply.executor());
+    }
+
+    private static ProblemException busy(String name) {
+        return ProblemException.field(
+                        ProblemType.TAP_IN_FLIGHT, name, name + ": a tap under this key is not answered yet")
+                .retryAfter(RETRY_SECONDS);
     }
 
     /**
-     * Claims a key if no other tap under it is under way, and does not wait.
+     * Claims the key of a tap without waiting.
      *
-     * @return ends the claim; empty if there is one already
+     * @return releases the key; empty if another tap has it
      */
-    Optional<Runnable> claimNow(IdempotencyKey key) {
-        Claim claim = new Claim(key.user(), key.key());
+    Optional<Runnable> claimNow(TapRequest tap) {
+        Claim claim = new Claim(tap);
         CompletableFuture<Void> mine = new CompletableFuture<>();
         return claims.putIfAbsent(claim, mine) == null ? Optional.of(() -> release(claim, mine)) : Optional.empty();
     }
@@ -46,42 +83,22 @@ public final class InFlight {
         mine.complete(null);
     }
 
-    private void claim(IdempotencyKey key, TapReply reply, Consumer<TapReply> claimed, long until) {
-        Claim claim = new Claim(key.user(), key.key());
-        CompletableFuture<Void> mine = new CompletableFuture<>();
-        CompletableFuture<Void> other = claims.putIfAbsent(claim, mine);
-        if (other == null) {
-            TapReply releasing = new Releasing(reply, () -> release(claim, mine));
-            Responses.guard(releasing, () -> claimed.accept(releasing));
-            return;
-        }
-        other.copy()
-                .orTimeout(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS)
-                .whenCompleteAsync(
-                        (done, late) -> {
-                            if (late == null) {
-                                claim(key, reply, claimed, until);
-                            } else {
-                                reply.refuse(key.busy().retryAfter(RETRY_SECONDS));
-                            }
-                        },
-                        reply.executor());
-    }
-
-    /** Whatever the request: another one under the same key has to wait too, to be told so. */
-    private record Claim(String user, ReceiptKey key) {}
-
-    /** Ends a claim with the reply. */
-    private record Releasing(TapReply reply, Runnable release) implements TapReply {
+    /** Releases the key before it replies, so that the client's next tap finds it free. */
+    private record Releasing(Reply reply, Runnable release) implements Reply {
         @Override
         public Executor executor() {
             return reply.executor();
         }
 
         @Override
-        public void taken(TapOutcome outcome, boolean hidden) {
+        public String keyName() {
+            return reply.keyName();
+        }
+
+        @Override
+        public void taken(TapAnswer answer) {
             release.run();
-            reply.taken(outcome, hidden);
+            reply.taken(answer);
         }
 
         @Override

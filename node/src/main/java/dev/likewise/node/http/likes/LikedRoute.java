@@ -1,13 +1,15 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.Register;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 
 /** {@code GET /v1/me/liked?posts=…}: which of these the user likes. */
@@ -31,14 +33,15 @@ final class LikedRoute implements Route {
     }
 
     private Response answer(List<String> posts, String user, Session session) {
-        List<Register> registers = services.reads()
-                .registers(posts.stream().map(post -> EdgeKey.like(post, user)).toList());
+        List<StoredRegister> registers = services.reads()
+                .registers(
+                        posts.stream().map(post -> RegisterKey.like(post, user)).toList());
         JsonBytes json = new JsonBytes(USUAL_BYTES_A_POST * (posts.size() + 1)).raw(LIKED);
         for (int i = 0; i < posts.size(); i++) {
             if (i > 0) {
                 json.raw(',');
             }
-            Sight sight = Sight.of(registers.get(i), session.tapOn(posts.get(i)));
+            SessionOverlay sight = SessionOverlay.of(registers.get(i), session.tapOn(posts.get(i)));
             json.string(posts.get(i)).raw(':').bool(sight.liked());
         }
         return Response.of(Status.OK, Headers.PRIVATE, json.raw(CLOSE))

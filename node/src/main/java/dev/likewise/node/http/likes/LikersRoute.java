@@ -7,7 +7,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -47,7 +47,8 @@ final class LikersRoute implements Route {
             for (PresentMember liker : page) {
                 json.writeStartObject();
                 json.writeStringField("user", liker.member());
-                json.writeStringField("at", FreshnessText.rfc3339(liker.edge().since()));
+                json.writeStringField(
+                        "at", FreshnessText.rfc3339(liker.register().since()));
                 json.writeEndObject();
             }
             json.writeEndArray();

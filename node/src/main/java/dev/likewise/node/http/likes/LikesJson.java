@@ -1,6 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import java.util.List;
 
@@ -33,7 +34,7 @@ public final class LikesJson {
     }
 
     /** {@code ,"liked":…}, and {@code ,"by_session":true} where counts for all do not have the user's tap yet. */
-    static JsonBytes liked(JsonBytes json, Sight sight) {
+    static JsonBytes liked(JsonBytes json, SessionOverlay sight) {
         liked(json, sight.liked());
         return sight.bySession() ? json.raw(BY_SESSION) : json;
     }

@@ -1,8 +1,10 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.Edge;
-import dev.likewise.crdt.EdgeKey;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -31,12 +33,13 @@ final class MyLikeRoute implements Route {
         String post = request.pathId("post");
         String user = services.users().require(request);
         Session session = SessionToken.of(request, user);
-        services.pool().run(responder, () -> responder.respond(answer(EdgeKey.like(post, user), session)));
+        services.pool().run(responder, () -> responder.respond(answer(RegisterKey.like(post, user), session)));
     }
 
-    private Response answer(EdgeKey key, Session session) {
-        var register = services.reads().registers(List.of(key)).get(0);
-        Sight sight = Sight.of(register, session.tapOn(key.subject().id()));
+    private Response answer(RegisterKey key, Session session) {
+        var stored = services.reads().registers(List.of(key)).get(0);
+        SessionOverlay sight =
+                SessionOverlay.of(stored, session.tapOn(key.subject().id()));
         String token = SessionToken.encode(key.member(), session);
         if (!sight.liked()) {
             throw new ProblemException(ProblemType.NOT_FOUND, "no like of this user").with(Headers.SESSION, token);
@@ -44,12 +47,13 @@ final class MyLikeRoute implements Route {
         PnVector columns = services.reads().columns(key.subject());
         long count = Math.max(0, columns.raw() + sight.delta());
         boolean hidden = services.hidden().isHidden(key.subject().id(), key.member());
-        return Response.of(Status.OK, Headers.PRIVATE, json(key, register.edge(), sight, count, hidden))
+        return Response.of(Status.OK, Headers.PRIVATE, json(key, stored.register(), sight, count, hidden))
                 .with(Headers.SESSION, token);
     }
 
     /** Without a version where only the session knows of the like. */
-    private static JsonBytes json(EdgeKey key, Edge edge, Sight sight, long count, boolean hidden) {
+    private static JsonBytes json(
+            RegisterKey key, Register register, SessionOverlay sight, long count, boolean hidden) {
         String post = key.subject().id();
         JsonBytes json =
                 new JsonBytes(USUAL_BYTES + post.length() + key.member().length());
@@ -57,7 +61,7 @@ final class MyLikeRoute implements Route {
         LikesJson.liked(json, true);
         LikesJson.count(json.raw(','), count, hidden);
         if (!sight.bySession()) {
-            LikesJson.version(json.raw(VERSION), edge.stamp());
+            LikesJson.version(json.raw(VERSION), register.stamp());
         }
         return json.raw('}');
     }

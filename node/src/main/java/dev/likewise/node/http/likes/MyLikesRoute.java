@@ -2,6 +2,8 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.SessionOverlay;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
@@ -9,7 +11,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.MemberRow;
+import dev.likewise.replication.store.MemberRow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -73,7 +75,8 @@ final class MyLikesRoute implements Route {
         Session.Tap tap = session.tapOn(row.subject().id());
         return tap != null
                 && !tap.liked()
-                && !Sight.of(services.reads().registers(List.of(row.key())).get(0), tap)
+                && !SessionOverlay.of(
+                                services.reads().registers(List.of(row.key())).get(0), tap)
                         .liked();
     }
 

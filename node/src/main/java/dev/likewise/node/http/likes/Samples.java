@@ -5,8 +5,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.http.counts.CacheCounters;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.node.http.server.HttpCounters.CacheCounters;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.time.Duration;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.auth.Users;
-import dev.likewise.node.http.counts.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
 import java.time.Clock;
 

@@ -2,6 +2,7 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.Session;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -13,10 +14,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The text form of a {@link Session}: base64url of a format byte, the hash of the user, 16 bytes a tap (post hash, then time
- * and liked in one number) and a CRC-32C of all before. At most 360 characters.
+ * The text form of a {@link Session}: base64url of a format byte, the user's hash, 16 bytes for each tap (the post's hash, then time
+ * and liked in one number), and the CRC-32C of all these bytes. At most 360 characters.
  *
- * <p>The checksum finds damage, not fraud: a forged token deceives only its forger. A token of another user is none.
+ * <p>The checksum finds damage, not fraud: a forged token deceives only the user who forged it. The token of another user counts as
+ * an empty session.
  */
 public final class SessionToken {
     private static final byte FORMAT = 1;
@@ -29,13 +31,13 @@ public final class SessionToken {
 
     private SessionToken() {}
 
-    /** The token for a user. */
+    /** The token of a user's session. */
     public static String encode(String user, Session session) {
         byte[] bytes = new byte[HEAD_BYTES + session.taps().size() * TAP_BYTES + Integer.BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.put(FORMAT).putLong(SubjectHash.of(user));
         for (Session.Tap tap : session.taps()) {
-            // A time never uses its sign bit, so there is room for one more.
+            // The sign bit of a time is always 0, which leaves one bit for `liked`.
             out.putLong(tap.postHash()).putLong(tap.time().packed() << 1 | (tap.liked() ? 1 : 0));
         }
         out.putInt(checksum(bytes));
@@ -43,9 +45,9 @@ public final class SessionToken {
     }
 
     /**
-     * The session that a request carries, empty if it carries none or another user's.
+     * The session of a request; empty if there is no token, or another user's.
      *
-     * @param user {@code null} if nobody is known
+     * @param user {@code null} for an anonymous request
      * @throws ProblemException 400 if it is damaged
      */
     public static Session of(Request request, String user) {
@@ -54,9 +56,10 @@ public final class SessionToken {
     }
 
     /**
-     * As {@link #of}, of a token that is at hand.
+     * The session in a token; empty if it is another user's.
      *
-     * @param name what to call it in a problem
+     * @param name of the header or field, for the problem
+     * @throws ProblemException 400 if it is damaged
      */
     public static Session decode(String name, String token, String user) {
         try {
@@ -105,7 +108,7 @@ public final class SessionToken {
         return DECODER.decode(token);
     }
 
-    /** Over all but the last four bytes. */
+    /** The checksum of all but the last four bytes. */
     private static int checksum(byte[] bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, bytes.length - Integer.BYTES);

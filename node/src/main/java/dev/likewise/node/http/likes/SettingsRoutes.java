@@ -1,6 +1,6 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
@@ -8,7 +8,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.Status;
-import dev.likewise.replication.port.ShardReader.PresentMember;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ final class SettingsRoutes {
     private static final String HIDE_COUNTS = "hide_counts";
 
     private final Services services;
-    private final Turns<String> turns = new Turns<>();
+    private final KeyedLock<String> locks = new KeyedLock<>();
 
     SettingsRoutes(Services services) {
         this.services = services;
@@ -51,12 +51,13 @@ final class SettingsRoutes {
         body.require(HIDE_COUNT);
         boolean hide = body.flag(HIDE_COUNT, false);
         // Two at once would each take back the other's author.
-        turns.take(post, done -> {
-            Responder mine = new TurnResponder(responder, done);
-            Responses.guard(
-                    mine,
-                    () -> services.pool().run(mine, () -> changePost(request.readAfter(), post, author, hide, mine)));
-        });
+        locks.acquire(
+                post,
+                responder,
+                mine -> Responses.guard(
+                        mine,
+                        () -> services.pool()
+                                .run(mine, () -> changePost(request.readAfter(), post, author, hide, mine))));
     }
 
     private void changePost(long readAfter, String post, Optional<String> author, boolean hide, Responder responder) {
@@ -68,10 +69,10 @@ final class SettingsRoutes {
     /** The new author first: should the rest fail, its stamp is the highest already. */
     private List<Choices.Choice> authorChoices(String post, Optional<String> author) {
         List<Choices.Choice> choices = new ArrayList<>();
-        author.ifPresent(id -> choices.add(new Choices.Choice(new EdgeKey(Authors.subject(post), id), true)));
+        author.ifPresent(id -> choices.add(new Choices.Choice(new RegisterKey(Authors.subject(post), id), true)));
         for (PresentMember named : services.authors().named(post)) {
             if (!author.equals(Optional.of(named.member()))) {
-                choices.add(new Choices.Choice(new EdgeKey(Authors.subject(post), named.member()), false));
+                choices.add(new Choices.Choice(new RegisterKey(Authors.subject(post), named.member()), false));
             }
         }
         return choices;

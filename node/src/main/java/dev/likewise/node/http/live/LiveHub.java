@@ -1,18 +1,19 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.crdt.EdgeKey;
+import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.CountWatch;
+import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads;
-import dev.likewise.node.http.counts.LiveCounters;
-import dev.likewise.node.http.counts.ShedReason;
 import dev.likewise.node.http.likes.HiddenCounts;
+import dev.likewise.node.http.server.HttpCounters.LiveCounters;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.log.Unforeseen;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.node.security.SafeLog;
+import dev.likewise.replication.store.StoreException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -103,7 +104,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     @Override
-    public void changed(EdgeKey key, boolean present) {
+    public void changed(RegisterKey key, boolean present) {
         Set<LiveSocket> own = sockets.get(key.member());
         if (own != null && key.subject().relation() == Relation.LIKE) {
             own.forEach(socket -> ownLikes.add(new OwnLike(socket, key.subject().id(), present)));
@@ -208,7 +209,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             cohorts.values()
                     .forEach(here -> here.get(telling).deliver(topic -> looked.computeIfAbsent(topic, this::look)));
         } catch (RuntimeException e) {
-            Unforeseen.error(LOG, "A tick failed; what has changed is told with the next one that does not", e);
+            SafeLog.error(LOG, "A tick failed; what has changed is told with the next one that does not", e);
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.likewise.node.http.live;
 
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.auth.Credentials;
-import dev.likewise.node.http.counts.TapCounters;
-import dev.likewise.node.http.likes.Session;
+import dev.likewise.node.http.likes.KeyedLock;
 import dev.likewise.node.http.likes.SessionToken;
-import dev.likewise.node.http.likes.TapAge;
-import dev.likewise.node.http.likes.TapOutcome;
-import dev.likewise.node.http.likes.Turns;
+import dev.likewise.node.http.likes.TapAnswer;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.CloseCode;
+import dev.likewise.node.http.server.HttpCounters.TapCounters;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
@@ -36,7 +36,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     /** The request that has opened it; its caller is who is here. */
     private final Request request;
 
-    private final Turns<String> turns = new Turns<>();
+    private final KeyedLock<String> posts = new KeyedLock<>();
     private WebSocket socket;
     private Viewing viewing;
     private Session session = Session.EMPTY;
@@ -215,16 +215,16 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         String user = services.users().require(request);
         String post = message.post();
         String id = message.id();
-        TapAge age = message.age(services.desk(), socket.readAfter());
+        Age age = message.age(services.taps(), socket.readAfter());
         tapsUnderWay++;
         updateReading();
-        turns.take(post, done -> {
+        posts.acquire(post, done -> {
             SocketTap reply = new SocketTap(this, id, like, () -> {
                 tapsUnderWay--;
                 updateReading();
                 done.run();
             });
-            Responses.guard(reply, () -> services.desk().tap(post, user, like, session, age, id, reply));
+            Responses.guard(reply, () -> services.taps().take(post, user, like, session, age, id, reply));
         });
     }
 
@@ -233,10 +233,9 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         services.likes().counters().taps().count(TapCounters.Via.SOCKET, like, outcome);
     }
 
-    void acknowledge(String id, TapOutcome outcome, boolean hidden) {
-        session = outcome.addTo(session);
-        send(SocketFrames.ack(
-                id, outcome, hidden, SessionToken.encode(outcome.key().member(), session)));
+    void acknowledge(String id, TapAnswer answer) {
+        session = answer.addTo(session);
+        send(SocketFrames.ack(id, answer, SessionToken.encode(answer.key().member(), session)));
     }
 
     void refuse(ProblemException problem, String id) {

@@ -3,7 +3,6 @@ package dev.likewise.node.http.live;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.likes.LikesJson;
 import dev.likewise.node.http.likes.TapAnswer;
-import dev.likewise.node.http.likes.TapOutcome;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.WebSocketFrames;
@@ -66,14 +65,13 @@ final class SocketFrames {
     /**
      * A tap is durable.
      *
-     * @param hidden whether the count is not shown
      * @param session the user's, as it is after it
      */
-    static byte[] ack(String id, TapOutcome outcome, boolean hidden, String session) {
+    static byte[] ack(String id, TapAnswer answer, String session) {
         JsonBytes json = new JsonBytes(USUAL_BYTES + SESSION_BYTES);
         json.raw(ACK).string(id).raw(',');
-        TapAnswer.members(json, outcome, hidden);
-        if (outcome.again()) {
+        answer.members(json);
+        if (answer.replayed()) {
             json.raw(REPLAYED);
         }
         return WebSocketFrames.text(json.raw(SESSION).string(session).raw('}'));

@@ -1,7 +1,8 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.likes.TapAge;
-import dev.likewise.node.http.likes.TapDesk;
+import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.http.likes.TapFields;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Query;
@@ -28,8 +29,8 @@ final class SocketMessage {
             AUTH, Set.of(TYPE, TOKEN),
             SUBSCRIBE, Set.of(TYPE, POSTS, ON),
             UNSUBSCRIBE, Set.of(TYPE, POSTS),
-            LIKE, Set.of(TYPE, POST, ID, TapAge.AGE_FIELD, TapAge.TIME_FIELD),
-            UNLIKE, Set.of(TYPE, POST, ID, TapAge.AGE_FIELD, TapAge.TIME_FIELD),
+            LIKE, Set.of(TYPE, POST, ID, TapFields.AGE_FIELD, TapFields.TIME_FIELD),
+            UNLIKE, Set.of(TYPE, POST, ID, TapFields.AGE_FIELD, TapFields.TIME_FIELD),
             SESSION, Set.of(TYPE, SESSION));
 
     private final JsonFields fields;
@@ -106,7 +107,7 @@ final class SocketMessage {
      *
      * @param readAfter see {@link dev.likewise.node.http.server.WebSocket#readAfter}
      */
-    TapAge age(TapDesk desk, long readAfter) {
-        return desk.age(fields, readAfter);
+    Age age(TapService taps, long readAfter) {
+        return taps.age(fields, readAfter);
     }
 }

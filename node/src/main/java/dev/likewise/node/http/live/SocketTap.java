@@ -1,12 +1,12 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.likes.TapOutcome;
-import dev.likewise.node.http.likes.TapReply;
+import dev.likewise.node.http.likes.TapAnswer;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.ProblemException;
 import java.util.concurrent.Executor;
 
 /** One tap that came by a socket, until it is acknowledged. */
-final class SocketTap implements TapReply {
+final class SocketTap implements TapService.Reply {
     private final LiveSocket socket;
     private final String id;
     private final boolean like;
@@ -26,10 +26,15 @@ final class SocketTap implements TapReply {
     }
 
     @Override
-    public void taken(TapOutcome outcome, boolean hidden) {
+    public String keyName() {
+        return "id";
+    }
+
+    @Override
+    public void taken(TapAnswer answer) {
         executor().execute(() -> {
-            socket.count(like, outcome.counted());
-            socket.acknowledge(id, outcome, hidden);
+            socket.count(like, answer.counted());
+            socket.acknowledge(id, answer);
             done.run();
         });
     }
@@ -37,7 +42,7 @@ final class SocketTap implements TapReply {
     @Override
     public void refuse(ProblemException problem) {
         executor().execute(() -> {
-            socket.count(like, TapOutcome.counted(problem));
+            socket.count(like, TapAnswer.counted(problem));
             socket.refuse(problem, id);
             done.run();
         });

@@ -2,7 +2,7 @@ package dev.likewise.node.http.live;
 
 import dev.likewise.node.http.likes.HiddenCounts;
 import dev.likewise.node.http.server.Sink;
-import dev.likewise.replication.port.StoreException;
+import dev.likewise.replication.store.StoreException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

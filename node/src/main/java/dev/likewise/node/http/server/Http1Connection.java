@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.log.Unforeseen;
+import dev.likewise.node.security.SafeLog;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -330,7 +330,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Slow
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!HalfClose.isClientsFault(cause)) {
-            Unforeseen.warn(LOG, "A connection failed", cause);
+            SafeLog.warn(LOG, "A connection failed", cause);
         }
         ctx.close();
     }

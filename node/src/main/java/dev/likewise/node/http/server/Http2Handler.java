@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.log.Unforeseen;
+import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -225,7 +225,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     protected void onConnectionError(
             ChannelHandlerContext ctx, boolean outbound, Throwable cause, Http2Exception error) {
         if (error == null && !HalfClose.isClientsFault(cause)) {
-            Unforeseen.warn(LOG, "A connection failed", cause);
+            SafeLog.warn(LOG, "A connection failed", cause);
         }
         super.onConnectionError(ctx, outbound, cause, error);
     }
@@ -237,7 +237,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             return;
         }
         if (!HalfClose.isClientsFault(cause)) {
-            Unforeseen.warn(LOG, "A connection failed", cause);
+            SafeLog.warn(LOG, "A connection failed", cause);
         }
         ctx.close();
     }

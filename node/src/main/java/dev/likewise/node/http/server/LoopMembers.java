@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.log.Unforeseen;
+import dev.likewise.node.security.SafeLog;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -91,7 +91,7 @@ public final class LoopMembers<T> {
             try {
                 what.accept(member);
             } catch (RuntimeException e) {
-                Unforeseen.error(LOG, "One was passed over", e);
+                SafeLog.error(LOG, "One was passed over", e);
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 
 /** The threads that may wait for a disk, so that event loops need not. Bounded: what does not fit is shed. */
 public final class ReadPool implements AutoCloseable {

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import io.netty.handler.codec.http.HttpMethod;
 
 /** Is told of every answer. On event loops, so it never blocks. */

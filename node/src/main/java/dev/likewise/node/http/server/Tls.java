@@ -1,11 +1,9 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.files.FileWatch;
-import dev.likewise.node.files.WatchedFiles;
-import dev.likewise.node.tls.CertificateTerm;
-import dev.likewise.node.tls.TlsFiles;
-import dev.likewise.node.tls.TlsFilesException;
-import dev.likewise.node.tls.TlsKeyPair;
+import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsKeyPair;
+import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -26,11 +24,11 @@ public final class Tls implements AutoCloseable {
     private record Current(SslContext context, CertificateTerm term) {}
 
     private final WatchedFiles<Current> current;
-    private final FileWatch watch;
+    private final WatchedFiles.Poller watch;
 
     private Tls(TlsFiles files) throws IOException {
         this.current = new WatchedFiles<>(files.paths(), () -> read(files));
-        this.watch = new FileWatch("likewise-tls", files.checkMillis(), List.of(current));
+        this.watch = new WatchedFiles.Poller("likewise-tls", files.checkMillis(), List.of(current));
     }
 
     /**
@@ -57,7 +55,7 @@ public final class Tls implements AutoCloseable {
         return current.trouble();
     }
 
-    private static Current read(TlsFiles files) throws TlsFilesException {
+    private static Current read(TlsFiles files) throws IOException {
         TlsKeyPair pair = TlsKeyPair.read(files);
         try {
             SslContext context = SslContextBuilder.forServer(pair.key(), pair.chain())

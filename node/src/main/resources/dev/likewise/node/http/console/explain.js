@@ -82,12 +82,12 @@ function row(region, edge, best) {
 }
 
 function why(user, edges, best) {
-  if (!best) return `${user} has never tapped ${model.post}, as far as these regions know.`;
+  if (!best) return `${user} has never tapped ${model.post}, according to these regions.`;
   const writer = edges.find((edge) => versionOf(edge) === best);
   const behind = model.regions.filter((region, i) => edges[i] && versionOf(edges[i]) !== best);
   const what = writer.present ? "like" : "unlike";
   const credits = Object.values(writer.credits).reduce((a, b) => a + b, 0);
-  const sum = `Its credits add up to ${signed(credits)}, which is what it counts.`;
-  if (behind.length === 0) return `The ${what} written in ${writer.region} has the latest stamp, and every region that answers has it. ${sum}`;
-  return `The ${what} written in ${writer.region} has the latest stamp and will win everywhere; ${behind.join(", ")} ${behind.length > 1 ? "have" : "has"} not heard of it, and will take back what it has credited itself when it does. ${sum}`;
+  const sum = `Its credits add up to ${signed(credits)}, so it counts as that number.`;
+  if (behind.length === 0) return `The ${what} written in ${writer.region} has the latest stamp, and all regions that answer have it. ${sum}`;
+  return `The ${what} written in ${writer.region} has the latest stamp and will win everywhere; ${behind.join(", ")} ${behind.length > 1 ? "have" : "has"} not received it yet, and will correct the count then. ${sum}`;
 }

@@ -64,7 +64,7 @@ export function faultsBetween(a, b) {
     ),
     choices("Delay", button("80 ms", { delay_ms: 80 }), button("400 ms", { delay_ms: 400 }), button("2 s", { delay_ms: 2000 })),
     choices("Loss", button("5 %", { loss: 0.05 }), button("30 %", { loss: 0.3 })),
-    h("label", { className: "check" }, short, "heals by itself in 10 s"),
+    h("label", { className: "check" }, short, "heals by itself after 10 s"),
     choices(
       "",
       h("button", { type: "button", className: "strong", text: "Heal", onclick: () => setLink(a, b, null).then(close, (p) => text(complaint, p.message)) }),

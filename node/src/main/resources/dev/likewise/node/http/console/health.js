@@ -41,7 +41,7 @@ function cells({ alert, now, bad, page = alert.toLowerCase() }) {
     { text: now, className: "words" },
     bad === undefined
       ? { text: "\u2026", className: "sign busy", title: "not known yet" }
-      : { text: bad ? "\u2260" : "=", className: "sign " + (bad ? "bad" : "good"), title: bad ? "look at it" : "as it should be" },
+      : { text: bad ? "\u2260" : "=", className: "sign " + (bad ? "bad" : "good"), title: bad ? "needs attention" : "in order" },
     bad && page ? { node: once(advices, page, () => advice(page)), className: "words" } : "",
   ];
 }
@@ -62,7 +62,7 @@ function ofStatus(status, peers) {
     { alert: "LikewiseCountDrift", now: plural(audit.drift_posts, "post"), bad: audit.drift_posts > 0 },
     {
       alert: "LikewiseAuditOverdue",
-      now: audit.checked_at ? "all checked by " + audit.checked_at.replace("T", " ").replace("Z", " UTC") : "not all was checked since the start",
+      now: audit.checked_at ? "all checked by " + audit.checked_at.replace("T", " ").replace("Z", " UTC") : "not everything was checked since the start",
       bad: audit.checked_at ? false : undefined,
     },
     { alert: "Tombstones", now: `${number(tombstones.live)} kept, ${number(tombstones.credited)} of them with credits, ${number(tombstones.purged)} purged`, bad: false, page: "purging-is-held-up" },
@@ -124,7 +124,7 @@ function files(metrics) {
   const unusable = metrics.sum("likewise_unusable_files");
   return {
     alert: "LikewiseFilesUnusable",
-    now: unusable ? "files with keys or certificates were changed and cannot be used" : "keys and certificates are as in their files",
+    now: unusable ? "files with keys or certificates were changed and cannot be used" : "the current files with keys and certificates are in use",
     bad: unusable === undefined ? undefined : unusable > 0,
   };
 }
@@ -133,7 +133,7 @@ function backup(metrics) {
   const age = metrics.sum("likewise_backup_age_seconds");
   return {
     alert: "LikewiseBackupOld",
-    now: age === undefined ? "none was ever made of this node" : `the newest is ${plural(Math.floor(age / 3600), "hour")} old`,
+    now: age === undefined ? "this node has never made a backup" : `the newest is ${plural(Math.floor(age / 3600), "hour")} old`,
     bad: age === undefined ? false : age > 2 * DAY_SECONDS,
   };
 }

@@ -4,10 +4,10 @@ import { fill, h, number, table } from "./dom.js";
 const OUTCOMES = {
   changed: "changed something",
   unchanged: "changed nothing",
-  replayed: "answered again",
+  replayed: "repeated, same answer",
   superseded: "came too late",
   refused: "refused",
-  shed: "turned away",
+  shed: "refused, too much to do",
 };
 const TAPS = "likewise_taps_total";
 
@@ -16,7 +16,7 @@ const perSecond = (rate) => (rate === undefined ? "\u2026" : number(Math.round(r
 export function makeHot() {
   const posts = table("Posts tapped most on this node", ["Post", "Taps a second"]);
   const taps = table("What became of taps in the last minute", ["A second", "Likes", "Unlikes"]);
-  const besides = table("Of what counts moved in the last minute", ["~", "A second"]);
+  const besides = table("Changes of counts in the last minute", ["~", "A second"]);
   return {
     element: h("div", { className: "scroll" }, posts.element, taps.element, besides.element),
     show(top, metrics) {
@@ -24,7 +24,7 @@ export function makeHot() {
         posts.body,
         top.posts.length
           ? top.posts.map(({ post, taps_per_second: rate }) => [{ text: post, className: "words" }, perSecond(rate)])
-          : [[{ text: `nobody has tapped for ${top.window_seconds} s`, className: "words" }, ""]],
+          : [[{ text: `no taps in the last ${top.window_seconds} s`, className: "words" }, ""]],
       );
       fill(
         taps.body,
@@ -35,8 +35,8 @@ export function makeHot() {
         ]),
       );
       fill(besides.body, [
-        [{ text: "taken back, or given again, by who had tapped before", className: "words" }, perSecond(metrics.rate("likewise_toggles_total"))],
-        [{ text: "counted in two regions and put right here", className: "words" }, perSecond(metrics.rate("likewise_corrections_total"))],
+        [{ text: "unlikes, and likes after an unlike", className: "words" }, perSecond(metrics.rate("likewise_toggles_total"))],
+        [{ text: "corrections of likes that two regions had counted", className: "words" }, perSecond(metrics.rate("likewise_corrections_total"))],
       ]);
     },
   };

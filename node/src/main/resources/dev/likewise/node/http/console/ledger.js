@@ -12,7 +12,7 @@ let auditButton;
 let auditSaid;
 
 export function makeLedger() {
-  matrix = table("Who says what of whose column: P \u2212 N (moves not heard of yet)", ["says"]);
+  matrix = table("What each region knows of each column: P \u2212 N (moves not heard of yet)", ["says"]);
   matrix.row.append(...[...model.regions, "sum", "serves"].map((head) => h("th", { scope: "col", text: head })));
   matrix.element.classList.add("matrix");
   sums = h("tbody");
@@ -22,7 +22,7 @@ export function makeLedger() {
     "section",
     { className: "ledger", ariaLabel: "Ledger" },
     h("div", { className: "scroll" }, matrix.element),
-    h("table", { className: "sums" }, h("caption", { className: "unseen", text: "What it adds up to" }), sums),
+    h("table", { className: "sums" }, h("caption", { className: "unseen", text: "Sums" }), sums),
     h(
       "div",
       { className: "row" },
@@ -109,11 +109,11 @@ function additions(now) {
 
 /** The list against the sum of the columns, if that stood still while the list was read; which may be seconds ago. */
 function comparison({ whole, size, before, after }, now) {
-  if (!whole) return ["", "", "Too many to be read again and again: an audit reads them all"];
-  if (before !== after) return ["\u2026", "busy", `Taps came while it was read: the sum was ${number(before)}, then ${number(after)}`];
+  if (!whole) return ["", "", "Too many to read again and again. An audit reads all of them"];
+  if (before !== after) return ["\u2026", "busy", `Taps arrived while the list was read: the sum was ${number(before)}, then ${number(after)}`];
   const then = before === now ? "" : ` ${number(before)}, the sum when it was read`;
-  if (size === before) return ["=" + then, "good", "What is counted is what is there"];
-  return ["\u2260" + then, "busy", `The sum was ${number(before)}: edges are on their way behind their counts, or are to be corrected`];
+  if (size === before) return ["=" + then, "good", "The count is equal to the number of likes"];
+  return ["\u2260" + then, "busy", `The sum was ${number(before)}: likes are still arriving after their counts, or a correction is on its way`];
 }
 
 /**
@@ -126,7 +126,7 @@ function plain(now) {
   const { vector } = now.of[witness()] ?? {};
   if (!vector) return [];
   if (book.taps === 0) {
-    return [[{ text: label, className: "grey" }, { text: "not known", className: "grey" }, { text: "no taps made on this page yet", className: "grey words" }]];
+    return [[{ text: label, className: "grey" }, { text: "not known", className: "grey" }, { text: "no taps on this page yet", className: "grey words" }]];
   }
   const error = book.plainError();
   const met = agreement(now).same;
@@ -135,8 +135,8 @@ function plain(now) {
   const taps = `by the ${plural(book.taps, "tap")} made on this page`;
   const after = met ? `${error ? "for ever" : "the same"}, ${taps}` : `while regions differ; ${error ? "off by " + signed(error) : "not off so far"}, ${taps}`;
   return [[
-    { text: label, className: "grey", title: "Each tap counted where it was taken, without corrections" },
+    { text: label, className: "grey", title: "It counts each tap in its region, without corrections" },
     { text: value, className: "grey plain" },
-    { text: after, className: "grey words", title: "Taps by others are not in it: nobody but their region saw whether they changed anything there" },
+    { text: after, className: "grey words", title: "Taps of other clients are not included, because this page cannot know whether they changed anything" },
   ]];
 }

@@ -73,7 +73,7 @@ async function allowed() {
       token.set(input.value.trim());
       location.reload();
     } },
-    h("label", { htmlFor: "token", text: "This admin port has a token" }),
+    h("label", { htmlFor: "token", text: "This admin port needs a token" }),
     input,
     h("button", { text: "Enter" }),
   );
@@ -165,8 +165,8 @@ function makeFacts() {
         ["Cluster", status.cluster],
         ["Version", status.version],
         ["Up for", clock(status.uptime_ms)],
-        ["Knows all taps up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
-        ["Own records that no peer has", number(status.unsent_records)],
+        ["Has all taps up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
+        ["Own records that no peer has yet", number(status.unsent_records)],
         ["Shards", `${number(status.shards)}${status.pending_shards ? `, ${status.pending_shards} pending` : ""}`],
         ["Members", `${number(status.members.active - away)} active, ${away ? `${number(away)} away, ` : ""}${number(status.members.retired)} retired`],
       ]);

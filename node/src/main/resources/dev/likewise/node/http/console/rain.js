@@ -9,9 +9,9 @@ const PEOPLE = 200;
 const FLIGHTS_MAX = 5;
 const SLIDERS = [
   { name: "rate", label: "Taps a second", min: 0, max: 50, value: 0, unit: "/s" },
-  { name: "skew", label: "Skew", min: 0, max: 100, value: 50, unit: " %", title: "0: all tap alike; 100: few people tap nearly always" },
+  { name: "skew", label: "Skew", min: 0, max: 100, value: 50, unit: " %", title: "0: all people tap equally often; 100: a few people do most taps" },
   { name: "unlikes", label: "Unlikes", min: 0, max: 100, value: 20, unit: " %" },
-  { name: "both", label: "People on both sides", min: 0, max: 100, value: 30, unit: " %", title: "Who taps in all regions, and not in one only" },
+  { name: "both", label: "People on both sides", min: 0, max: 100, value: 30, unit: " %", title: "People who tap in all regions, not only in one" },
 ];
 
 const wanted = {};

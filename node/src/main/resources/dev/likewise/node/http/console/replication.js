@@ -5,8 +5,8 @@ const LACKS = "likewise_replication_lag_";
 
 export function makeReplication() {
   const links = table("Links of this node", ["Peer", "~State", "Lag, records", "Lag", "Round trip", "In", "Out", "~Why"]);
-  const lacks = table("Records that a node lacks", ["Whose", "~Who lacks them", "Records", "The oldest"]);
-  const regions = table("How old what it knows is", ["Region", "Taps included up to", "~Heard of"]);
+  const lacks = table("Records that have not arrived yet", ["Records of", "~Missing on", "Records", "The oldest"]);
+  const regions = table("How fresh the data of each region is", ["Region", "Taps included up to", "~Recent data"]);
   const kept = table("Logs and snapshots", ["", "~Now"]);
   return {
     element: h("div", { className: "scroll" }, links.element, lacks.element, regions.element, kept.element),
@@ -60,7 +60,7 @@ function keptRows(status, metrics) {
   };
   return [
     ["Logs", log === undefined ? "\u2026" : `${bytes(log)} of ${bytes(limit)} before records go that a peer lacks`],
-    ["Own records that no peer has", number(status.unsent_records)],
+    ["Own records that no peer has yet", number(status.unsent_records)],
     ["Shards that wait for a snapshot", `${number(status.pending_shards)} of ${plural(status.shards, "shard")}`],
     ["Snapshots taken from peers", snapshots("sink")],
     ["Snapshots given to peers", snapshots("source")],

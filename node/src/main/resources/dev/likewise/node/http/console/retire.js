@@ -52,10 +52,10 @@ function ask(replica, alive, retire) {
     { onclose: () => dialog.remove() },
     h("h3", { text: "Retire a replica" }),
     alive
-      ? h("p", { className: "bad", text: "This replica is alive: its link to this node is up. Once retired it has to start over as a new one. Retire only what will not come back." })
-      : h("p", { text: "Only if its disk is lost and will not come back." }),
-    h("p", { text: "What only that disk had is gone; its column becomes what the likes say that the others hold. This cannot be undone." }),
-    h("label", { htmlFor: "retire", text: "Type its id to go on: " + replica }),
+      ? h("p", { className: "bad", text: "This replica is alive: its link to this node is up. If you retire it, it has to start over as a new replica. Retire only replicas that will not come back." })
+      : h("p", { text: "Do this only if its disk is lost and will not come back." }),
+    h("p", { text: "Taps that only that disk had are lost. The other nodes then calculate its column from their likes. You cannot undo this." }),
+    h("label", { htmlFor: "retire", text: "Type its id to continue: " + replica }),
     input,
     said,
     h("div", { className: "choices" }, go, h("button", { type: "button", text: "Cancel", onclick: () => dialog.close() })),
@@ -63,7 +63,7 @@ function ask(replica, alive, retire) {
   go.addEventListener("click", async () => {
     go.disabled = true;
     try {
-      text(said, (await retire(replica)) ? "Retired; other members know." : "Retired here; no other member has said yet that it knows.");
+      text(said, (await retire(replica)) ? "Retired. Other members have stored it." : "Retired on this node. No other member has confirmed it yet.");
     } catch (problem) {
       text(said, problem instanceof Problem ? problem.message : String(problem));
     }

@@ -10,7 +10,7 @@ const SCENARIOS = [
   {
     name: "double-tap",
     title: "Double tap across a cut",
-    about: "One person, two phones, two regions that cannot hear each other: counted twice for as long as the cut, once after it.",
+    about: "One person taps on two phones, in two regions that are cut off from each other. The person counts twice during the cut, and once afterwards.",
     cuts: true,
     async play(s) {
       await s.step(`Three people like the post, in ${s.first}`, () => s.likes(s.first, ["p1", "p2", "p3"]));
@@ -21,15 +21,15 @@ const SCENARIOS = [
         await s.like(s.last, "ana");
       });
       await s.step(`ben likes it in ${s.last} only`, () => s.like(s.last, "ben"));
-      await s.watch("Each side serves what it knows; they differ", 2500);
-      await s.heal("The cut heals");
+      await s.watch("Each side shows the taps that it has, so the counts differ", 2500);
+      await s.heal("The connection is back");
       await s.agree();
     },
   },
   {
     name: "unlike-race",
     title: "Unlike race",
-    about: "Both sides of a cut take back the same like. A counter that only adds up would take it back twice.",
+    about: "Both sides of a cut take back the same like. A simple counter would subtract it twice.",
     cuts: true,
     async play(s) {
       await s.step(`ana, ben and cy like the post, in ${s.first}`, () => s.likes(s.first, ["ana", "ben", "cy"]));
@@ -43,22 +43,22 @@ const SCENARIOS = [
         await s.unlike(s.last, "ben");
         await s.like(s.first, "ben");
       });
-      await s.watch("Each side goes by its own taps", 2000);
-      await s.heal("The cut heals");
+      await s.watch("Each side counts its own taps", 2000);
+      await s.heal("The connection is back");
       await s.agree();
     },
   },
   {
     name: "load",
     title: "Cut under load",
-    about: "Forty people tap in all regions, on both sides of a cut, like and unlike, for eight seconds.",
+    about: "Forty people like and unlike in all regions for eight seconds, on both sides of a cut.",
     cuts: true,
     async play(s) {
       const rain = s.rain(40, 8000);
       await s.watch("Taps in all regions", 2000);
-      await s.step(`${s.last} is cut off; taps go on`, () => cutOffRegion(s.last));
+      await s.step(`${s.last} is cut off; taps continue`, () => cutOffRegion(s.last));
       await s.watch("The same people tap on both sides", 4000);
-      await s.heal("The cut heals under load");
+      await s.heal("The connection is back, and taps continue");
       await s.step("The last taps are answered", () => rain);
       await s.agree();
     },
@@ -66,7 +66,7 @@ const SCENARIOS = [
   {
     name: "clock",
     title: "Clock + 5 min",
-    about: "A clock is wrong by far. Its taps win where they should not, counts stay exact, and others stop believing it.",
+    about: "The clock of one region is very wrong. Its taps win over later ones, the counts stay exact, and the other regions do not follow this clock.",
     async play(s) {
       await s.step(`${s.last}'s clock is set five minutes ahead`, () => setClock(s.last, 300_000));
       await s.step(`ana likes the post there, then takes it back in ${s.first}`, async () => {
@@ -76,21 +76,21 @@ const SCENARIOS = [
       });
       await s.step(`ben likes it in ${s.first}`, () => s.like(s.first, "ben"));
       await s.agree();
-      await s.step(`${s.last}'s clock is set right`, () => setClock(s.last, 0));
+      await s.step(`${s.last}'s clock is corrected`, () => setClock(s.last, 0));
       await s.step(`${s.last} takes taps again`, () => s.ready(s.last));
     },
   },
   {
     name: "disk",
     title: "Failing disk",
-    about: "Writes of one node fail. It acknowledges nothing that is not on the disk, others go on, and it comes back by itself.",
+    about: "The disk of one node fails. The node acknowledges no taps, the others continue, and it recovers by itself.",
     async play(s) {
       await s.step(`ana likes the post in ${s.last}`, () => s.like(s.last, "ana"));
       await s.step(`${s.last}'s disk fails`, () => setDisk(s.last, { fail: true }));
-      await s.step(`ben's tap there is not acknowledged`, () => s.refused(s.last, "ben"));
-      await s.step(`ben's retry is taken in ${s.first}`, () => s.like(s.first, "ben"));
-      await s.watch(`${s.last} serves reads and takes no taps`, 1500);
-      await s.step("The disk is sound again", () => setDisk(s.last, {}));
+      await s.step(`ben taps there, and the tap is refused`, () => s.refused(s.last, "ben"));
+      await s.step(`ben tries again, in ${s.first}`, () => s.like(s.first, "ben"));
+      await s.watch(`${s.last} answers reads and refuses taps`, 1500);
+      await s.step("The disk works again", () => setDisk(s.last, {}));
       await s.step(`${s.last} takes taps again`, () => s.ready(s.last));
       await s.step("cy likes it there", () => s.like(s.last, "cy"));
       await s.agree();
@@ -113,7 +113,7 @@ export function makeScenarios() {
   title = h("h3");
   stop = h("button", { type: "button", text: "Stop", onclick: leave });
   running = h("div", { hidden: true }, h("div", { className: "row stuck" }, title, h("span", { className: "push" }), stop), list, verdict);
-  const about = `Each plays on a post of its own and is held against this page's own book of acknowledged taps. ${model.regions.at(-1)} is the one that suffers.`;
+  const about = `Each scenario uses its own post. At the end, the counts are compared with this page's own list of taps. ${model.regions.at(-1)} is the region that gets the faults.`;
   menu.prepend(h("p", { className: "muted", text: about }));
   return h("div", { className: "scenarios" }, menu, running);
 }
@@ -171,13 +171,13 @@ function show(play, { right, expected, rows, plain, corrections }) {
   const { element, body } = table("~The verdict", ["Who", "likes", "wrong", "~"]);
   const off = (count) => (count === expected ? "right" : "wrong by " + signed(count - expected));
   fill(body, [
-    [{ text: `this page's book, ${plural(play.book.taps, "tap")}`, title: "Each person by their last tap" }, number(expected), "", { text: "who likes it", className: "words" }],
-    ...rows.map((row) => [`${row.region} serves`, number(row.count), { text: number(row.wrong), title: "People whom it lists wrongly, or not at all" }, { text: off(row.count), className: "words" }]),
+    [{ text: `this page's list of ${plural(play.book.taps, "tap")}`, title: "Only the last tap of each person counts" }, number(expected), "", { text: "people who like it", className: "words" }],
+    ...rows.map((row) => [`${row.region} serves`, number(row.count), { text: number(row.wrong), title: "People who are missing in its list, or wrongly in it" }, { text: off(row.count), className: "words" }]),
     [{ text: "a plain PN counter would say", className: "grey" }, { text: number(plain), className: "grey" }, "", { text: off(plain) + (plain === expected ? "" : ", for ever"), className: "grey words" }],
   ]);
   const words = right
     ? `Right: every region counts exactly the people who like it; ${plural(corrections, "correction")}${play.met ? `, all agreed ${lasted(play.met)} after the heal` : ""}.`
-    : "Wrong: a count or a member is not what this page's book says.";
+    : "Wrong: a count or a list of people differs from this page's list of taps.";
   verdict.hidden = false;
   verdict.className = "outcome " + (right ? "good" : "bad");
   verdict.replaceChildren(h("p", { className: "judgement", text: words }), element);

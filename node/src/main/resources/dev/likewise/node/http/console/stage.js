@@ -39,7 +39,7 @@ function makeCard(region, i) {
   const name = h("button", {
     type: "button",
     className: "name",
-    title: "Show only what this region knows",
+    title: "Show only the data of this region",
     text: region,
     onclick: () => choose({ from: model.from === region ? "all" : region }),
   });

@@ -67,7 +67,7 @@ export function showTimeline() {
   if (model.table) showTable();
   else draw();
   const last = model.events.at(-1);
-  text(said, model.frozen ? `as it was ${clock(Date.now() - model.frozen.at)} ago` : last ? `${clock(Date.now() - last.at)} ago: ${last.text}` : "move over it to see an earlier moment");
+  text(said, model.frozen ? `as it was ${clock(Date.now() - model.frozen.at)} ago` : last ? `${clock(Date.now() - last.at)} ago: ${last.text}` : "move the pointer over the chart to see an earlier moment");
 }
 
 function showTable() {

@@ -5,7 +5,7 @@ import { witness } from "./members.js";
 import { choose, model } from "./state.js";
 
 /** For who has never seen it. */
-const WHAT = "A like counter: regions take taps also while cut off, and agree after it.";
+const WHAT = "A like counter. Regions take taps also while they are cut off, and show the same count afterwards.";
 
 let sentence;
 let sign;
@@ -35,8 +35,8 @@ export function makeVerdict() {
   );
   badge = h("span", { className: "badge", text: model.insecure ? "development \u00b7 insecure" : "development" });
   badge.title = model.insecure
-    ? "Started with --insecure: whoever reaches these addresses can do everything"
-    : "Everybody is whoever they say they are; on this machine only";
+    ? "Started with --insecure: everyone who can reach these addresses can do everything"
+    : "No passwords: the node believes every user name. Reachable from this machine only";
   badge.classList.toggle("bad", model.insecure);
   tableButton = h("button", {
     type: "button",
@@ -83,7 +83,7 @@ function verdict(now) {
   if (drift) return ["bad", `DRIFT on ${model.post} in ${drift[0]}: ${drift[1].drift[0]?.detail || "columns and likes do not add up"}`];
   const silent = asked.find((region) => now.of[region]?.down);
   if (silent) return ["lost", `${silent} does not answer for ${clock(Date.now() - now.of[silent].down.since)}: ${now.of[silent].down.why}`];
-  if (asked.some((region) => !now.of[region]?.vector)) return ["busy", "asking the nodes"];
+  if (asked.some((region) => !now.of[region]?.vector)) return ["busy", "waiting for the first answers"];
   return model.from === "all" ? together(now) : alone(now, model.from);
 }
 
@@ -92,7 +92,7 @@ function together(now) {
   if (refusing) return ["lost", `${refusing} takes no taps: ${now.of[refusing].status.reasons[0]}`];
   const { spread, same, prints } = agreement(now);
   const away = cutOff(now);
-  const apart = spread ? `regions differ by ${number(spread)}` : same ? "regions agree so far" : "regions hold different columns";
+  const apart = spread ? `regions differ by ${number(spread)}` : same ? "regions agree so far" : "the regions have different data";
   if (away.length) {
     const waiting = away.map(({ region }) => now.of[region].status?.unsent_records ?? 0).reduce((a, b) => a + b, 0);
     const who = away.map(({ region }) => region).join(", ");

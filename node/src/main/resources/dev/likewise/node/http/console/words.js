@@ -2,12 +2,12 @@
 import { h } from "./dom.js";
 
 const WORDS = [
-  ["Likewise", "Counts who likes a post, in several regions at once. Each region goes on when it cannot hear the others; when it can again, all come to the same exact count. Tap hearts, cut links, or play a scenario to see it."],
-  ["P, N", "What a region has added (P) and taken back (N) itself: its column. The count is the sum of all P less all N."],
-  ["4 hex digits", "A hash of all columns as a region knows them. Same digits, same colour: same state."],
-  ["moves not heard of yet", "Another region added or took back so many times since the news that a region has of it."],
-  ["plain PN counter", "One that only adds up taps. Who taps on both sides of a cut is counted twice by it, for ever; Likewise keeps each person's last tap, and corrects."],
-  ["heard 1.2 s ago", "The age of what the ends of a link know of each other. Up to about two seconds is normal at rest."],
+  ["Likewise", "Counts who likes a post, in several regions at once. Each region continues when it is cut off from the others. When the connection is back, all regions show the same exact count. Tap hearts, cut links, or play a scenario to see it."],
+  ["P, N", "The column of a region: how much it has added (P) and taken back (N). The count is the sum of all P minus the sum of all N."],
+  ["4 hex digits", "A hash of all columns that a region has. The same digits and colour mean the same state."],
+  ["moves not heard of yet", "How many changes of another region have not arrived here yet."],
+  ["plain PN counter", "A simple counter that only adds up taps. It counts people twice who tap on both sides of a cut, for ever. Likewise keeps the last tap of each person, and corrects the count."],
+  ["heard 1.2 s ago", "How old the newest information is that the two regions of a link have from each other. Up to about two seconds is normal when nobody taps."],
 ];
 
 export function makeWords() {

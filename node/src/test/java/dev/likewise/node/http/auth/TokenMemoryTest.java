@@ -1,12 +1,13 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWKSet;
-import dev.likewise.node.files.WatchedFiles;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.api.Session;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 

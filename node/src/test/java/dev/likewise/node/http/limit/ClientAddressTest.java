@@ -1,9 +1,8 @@
 package dev.likewise.node.http.limit;
 
+import dev.likewise.node.config.NodeConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.NodeConfig;
-import dev.likewise.node.config.AccessSettings;
 import dev.likewise.node.config.AddressBlock;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ class ClientAddressTest {
     private static List<AddressBlock> blocks(String... blocks) {
         return NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
                 .with("trusted-proxies", blocks)
-                .all(AccessSettings.TRUSTED_PROXIES);
+                .settings().access().trustedProxies();
     }
 
     @ParameterizedTest

@@ -3,7 +3,7 @@ package dev.likewise.node.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.node.http.counts.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;

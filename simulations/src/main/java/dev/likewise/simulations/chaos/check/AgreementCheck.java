@@ -14,10 +14,10 @@ final class AgreementCheck implements Check {
     public Verdict judge(Observed history) {
         Verdict.Builder verdict = new Verdict.Builder("at rest all regions count exactly those who like");
         Map<String, Set<String>> likers = new HashMap<>();
-        for (Entry.Register register : history.all(Entry.Register.class)) {
-            Set<String> users = likers.computeIfAbsent(register.post(), post -> new HashSet<>());
-            if (register.present()) {
-                users.add(register.user());
+        for (Entry.StoredRegister stored : history.all(Entry.StoredRegister.class)) {
+            Set<String> users = likers.computeIfAbsent(stored.post(), post -> new HashSet<>());
+            if (stored.present()) {
+                users.add(stored.user());
             }
         }
         Set<String> tapped = new HashSet<>();

@@ -68,15 +68,15 @@ final class FeedCheck implements Check {
         if (sums.isEmpty()) {
             return;
         }
-        for (Entry.Register register : history.all(Entry.Register.class)) {
-            Pair pair = new Pair(register.post(), register.user());
+        for (Entry.StoredRegister stored : history.all(Entry.StoredRegister.class)) {
+            Pair pair = new Pair(stored.post(), stored.user());
             long sum = sums.getOrDefault(pair, 0L);
             verdict.require(
-                    sum == (register.present() ? 1 : 0),
+                    sum == (stored.present() ? 1 : 0),
                     "%s: the feeds add up to %d, but it %s",
                     pair,
                     sum,
-                    register.present() ? "likes" : "does not like");
+                    stored.present() ? "likes" : "does not like");
         }
     }
 }

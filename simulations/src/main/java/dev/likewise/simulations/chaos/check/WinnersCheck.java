@@ -17,27 +17,27 @@ final class WinnersCheck implements Check {
     @Override
     public Verdict judge(Observed history) {
         Verdict.Builder verdict = new Verdict.Builder("acknowledged taps survive, and of each pair the last one wins");
-        Map<Pair, Entry.Register> registers = history.all(Entry.Register.class).stream()
+        Map<Pair, Entry.StoredRegister> registers = history.all(Entry.StoredRegister.class).stream()
                 .collect(Collectors.toMap(
-                        register -> new Pair(register.post(), register.user()), register -> register, (a, b) -> a));
+                        stored -> new Pair(stored.post(), stored.user()), stored -> stored, (a, b) -> a));
         history.taps().forEach((pair, taps) -> {
-            Entry.Register register = registers.get(pair);
-            if (register == null) {
+            Entry.StoredRegister stored = registers.get(pair);
+            if (stored == null) {
                 verdict.require(false, "%s: tapped, but its register was not looked at", pair);
             } else {
-                judge(history, verdict, pair, taps, register);
+                judge(history, verdict, pair, taps, stored);
             }
         });
-        registers.forEach((pair, register) -> {
+        registers.forEach((pair, stored) -> {
             if (!history.taps().containsKey(pair)) {
-                verdict.require(!register.present(), "%s: likes, but never tapped", pair);
+                verdict.require(!stored.present(), "%s: likes, but never tapped", pair);
             }
         });
         return verdict.build();
     }
 
     private static void judge(
-            Observed history, Verdict.Builder verdict, Pair pair, List<Entry.Tap> taps, Entry.Register register) {
+            Observed history, Verdict.Builder verdict, Pair pair, List<Entry.Tap> taps, Entry.StoredRegister stored) {
         String least = taps.stream()
                 .filter(history::isPromised)
                 .map(Entry.Tap::version)
@@ -45,7 +45,7 @@ final class WinnersCheck implements Check {
                 .orElse("");
         Set<String> answered = new HashSet<>();
         taps.forEach(tap -> answered.add(tap.version()));
-        String version = register.version();
+        String version = stored.version();
         if (version.isEmpty()) {
             // Forgotten is a register only where nothing is liked; one that nobody was promised may never have been.
             boolean unliked =
@@ -60,7 +60,7 @@ final class WinnersCheck implements Check {
                 least,
                 version);
         boolean explained = taps.stream()
-                .anyMatch(tap -> tap.like() == register.present()
+                .anyMatch(tap -> tap.like() == stored.present()
                         && (answered.contains(version)
                                 ? tap.version().equals(version)
                                 : tap.outcome() == Outcome.UNKNOWN));
@@ -68,7 +68,7 @@ final class WinnersCheck implements Check {
                 explained,
                 "%s: the register is %s with %s, which no tap asked for",
                 pair,
-                register.present() ? "a like" : "an unlike",
+                stored.present() ? "a like" : "an unlike",
                 version);
     }
 }

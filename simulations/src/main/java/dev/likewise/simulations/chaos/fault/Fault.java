@@ -8,7 +8,7 @@ public interface Fault {
     String name();
 
     /** Faults of one lane do not overlap; those of different lanes do. */
-    Lane lane();
+    CountLane lane();
 
     /** What it does to the nodes' clocks. */
     Clocks clocks();
@@ -22,12 +22,12 @@ public interface Fault {
     Injected begin(SplittableRandom random) throws Exception;
 
     /** A fault made of its parts, which leaves clocks alone. */
-    static Fault of(String name, Lane lane, Beginning beginning) {
+    static Fault of(String name, CountLane lane, Beginning beginning) {
         return of(name, lane, Clocks.SOUND, beginning);
     }
 
     /** A fault made of its parts. */
-    static Fault of(String name, Lane lane, Clocks clocks, Beginning beginning) {
+    static Fault of(String name, CountLane lane, Clocks clocks, Beginning beginning) {
         return new Fault() {
             @Override
             public String name() {
@@ -35,7 +35,7 @@ public interface Fault {
             }
 
             @Override
-            public Lane lane() {
+            public CountLane lane() {
                 return lane;
             }
 
@@ -58,7 +58,7 @@ public interface Fault {
     }
 
     /** What a fault is done to. */
-    enum Lane {
+    enum CountLane {
         LINKS,
         NODES
     }

@@ -1,36 +1,36 @@
 package dev.likewise.simulations.chaos.fault;
 
 import dev.likewise.simulations.chaos.cluster.Tools;
-import dev.likewise.simulations.chaos.fault.Fault.Lane;
+import dev.likewise.simulations.chaos.fault.Fault.CountLane;
 import dev.likewise.simulations.chaos.history.Clocks;
 import java.util.List;
 import java.util.Locale;
 
 /** The faults that processes can have, by name. */
 public enum FaultKind {
-    CUT(Lane.LINKS, "two regions are cut off from each other", "nft"),
-    ONE_WAY(Lane.LINKS, "what one region sends to another is dropped", "nft"),
-    RING(Lane.LINKS, "each region's packets to the next one are dropped", "nft"),
-    ISOLATE(Lane.LINKS, "one region is cut off from all others", "nft"),
-    LOSS(Lane.LINKS, "5 to 40 % of the packets between regions are lost", "nft"),
-    DELAY(Lane.LINKS, "frames on all links wait for 20 to 400 ms"),
-    KILL(Lane.NODES, "SIGKILL, and a new start"),
-    PAUSE(Lane.NODES, "SIGSTOP, and SIGCONT"),
-    RESTART(Lane.NODES, "SIGTERM and a new start, one region after the other"),
-    SKEW(Lane.NODES, "a clock is up to 200 ms off", "faketime"),
-    JUMP(Lane.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
-    DISK_FULL(Lane.NODES, "a disk has no room left", "mkfs.ext4"),
-    FSYNC(Lane.NODES, "some or all syncs of a node fail", "fiu-ctrl"),
-    POWER_LOSS(Lane.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
-    LOST_DISK(Lane.NODES, "a disk is destroyed, its replica retired, and a new node joins");
+    CUT(CountLane.LINKS, "two regions are cut off from each other", "nft"),
+    ONE_WAY(CountLane.LINKS, "what one region sends to another is dropped", "nft"),
+    RING(CountLane.LINKS, "each region's packets to the next one are dropped", "nft"),
+    ISOLATE(CountLane.LINKS, "one region is cut off from all others", "nft"),
+    LOSS(CountLane.LINKS, "5 to 40 % of the packets between regions are lost", "nft"),
+    DELAY(CountLane.LINKS, "frames on all links wait for 20 to 400 ms"),
+    KILL(CountLane.NODES, "SIGKILL, and a new start"),
+    PAUSE(CountLane.NODES, "SIGSTOP, and SIGCONT"),
+    RESTART(CountLane.NODES, "SIGTERM and a new start, one region after the other"),
+    SKEW(CountLane.NODES, "a clock is up to 200 ms off", "faketime"),
+    JUMP(CountLane.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
+    DISK_FULL(CountLane.NODES, "a disk has no room left", "mkfs.ext4"),
+    FSYNC(CountLane.NODES, "some or all syncs of a node fail", "fiu-ctrl"),
+    POWER_LOSS(CountLane.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
+    LOST_DISK(CountLane.NODES, "a disk is destroyed, its replica retired, and a new node joins");
 
-    private final Lane lane;
+    private final CountLane lane;
     private final String about;
 
     @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
     private final List<String> commands;
 
-    FaultKind(Lane lane, String about, String... commands) {
+    FaultKind(CountLane lane, String about, String... commands) {
         this.lane = lane;
         this.about = about;
         this.commands = List.of(commands);
@@ -45,7 +45,7 @@ public enum FaultKind {
         return about;
     }
 
-    public Lane lane() {
+    public CountLane lane() {
         return lane;
     }
 

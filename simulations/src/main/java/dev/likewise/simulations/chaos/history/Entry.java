@@ -19,7 +19,7 @@ import java.util.List;
     @JsonSubTypes.Type(value = Entry.Fault.class, name = "fault"),
     @JsonSubTypes.Type(value = Entry.Loss.class, name = "loss"),
     @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
-    @JsonSubTypes.Type(value = Entry.Register.class, name = "register"),
+    @JsonSubTypes.Type(value = Entry.StoredRegister.class, name = "register"),
     @JsonSubTypes.Type(value = Entry.Trouble.class, name = "trouble"),
     @JsonSubTypes.Type(value = Entry.End.class, name = "end"),
 })
@@ -133,7 +133,7 @@ public sealed interface Entry {
      *
      * @param version empty where there is no register
      */
-    record Register(String region, String user, String post, boolean present, String version) implements Entry {}
+    record StoredRegister(String region, String user, String post, boolean present, String version) implements Entry {}
 
     /** The run itself did not go as it should: a fault that could not be ended, regions that did not come to rest. */
     record Trouble(String what, long at) implements Entry {}

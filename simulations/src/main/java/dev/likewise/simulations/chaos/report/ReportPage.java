@@ -1,7 +1,7 @@
 package dev.likewise.simulations.chaos.report;
 
 import dev.likewise.simulations.chaos.check.Verdict;
-import dev.likewise.simulations.chaos.fault.Fault.Lane;
+import dev.likewise.simulations.chaos.fault.Fault.CountLane;
 import dev.likewise.simulations.chaos.history.Entry;
 import dev.likewise.simulations.chaos.history.Outcome;
 import dev.likewise.simulations.chaos.report.Svg.Point;
@@ -112,7 +112,7 @@ public final class ReportPage {
     }
 
     private Svg faults() {
-        Lane[] lanes = Lane.values();
+        CountLane[] lanes = CountLane.values();
         Svg chart = new Svg(lanes.length * (LANE_TALL + 6) + 20, seconds);
         for (int lane = 0; lane < lanes.length; lane++) {
             int top = lane * (LANE_TALL + 6) + 4;

@@ -77,7 +77,7 @@ final class Svg {
         return this;
     }
 
-    /** Seconds along the lower edge. */
+    /** Seconds along the lower register. */
     Svg seconds() {
         double step = Math.max(1, Math.ceil(seconds / 12));
         for (double second = 0; second <= seconds; second += step) {

@@ -26,7 +26,7 @@ class NemesisTest {
     /** Plays one fault, which is told to end as soon as it is in, and gives the lines of the history. */
     private List<String> play(Fault.Ending ending) throws Exception {
         Stop stop = new Stop();
-        Fault fault = Fault.of("skew", Fault.Lane.NODES, Clocks.SKEWED, random -> {
+        Fault fault = Fault.of("skew", Fault.CountLane.NODES, Clocks.SKEWED, random -> {
             stop.ask();
             return new Injected("us", ending);
         });

@@ -34,7 +34,7 @@ class HistoryFileTest {
                 new Entry.Fault("cut", "LINKS", "us and eu", Clocks.SKEWED, 1, 2),
                 new Entry.Loss("us", 3, 4),
                 new Entry.Rest("us", "p", 1, List.of("u")),
-                new Entry.Register("us", "u", "p", true, "v"),
+                new Entry.StoredRegister("us", "u", "p", true, "v"),
                 new Entry.Trouble("what", 9),
                 new Entry.End(10));
         try (Recorder recorder = new Recorder(file, Instant.EPOCH)) {

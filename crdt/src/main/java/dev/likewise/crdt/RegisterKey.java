@@ -1,0 +1,33 @@
+package dev.likewise.crdt;
+
+/**
+ * The key of one register: a member and what it is a member of; for a like, a user and a post.
+ *
+ * @param subject what is counted
+ * @param member who is counted, see {@link Ids}
+ */
+public record RegisterKey(Subject subject, String member) implements Comparable<RegisterKey> {
+    /** The key of a user's like of a post. */
+    public static RegisterKey like(String post, String user) {
+        return new RegisterKey(Subject.post(post), user);
+    }
+
+    @Override
+    public int compareTo(RegisterKey other) {
+        int bySubject = subject.compareTo(other.subject);
+        return bySubject != 0 ? bySubject : Ids.UTF8_ORDER.compare(member, other.member);
+    }
+
+    void writeTo(CanonicalOutput out) {
+        out.unsigned(subject.relation());
+        out.text(subject.id());
+        out.text(member);
+    }
+
+    static RegisterKey readFrom(CanonicalInput in) {
+        long relation = in.unsigned();
+        in.require(relation >= 1 && relation <= Relation.MAX, "a relation out of range");
+        String subject = Ids.check("subject", in.text());
+        return new RegisterKey(new Subject((int) relation, subject), Ids.check("member", in.text()));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.likewise.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import org.junit.jupiter.api.Test;
+
+class EdgeTest {
+    private static final ReplicaId EU = ReplicaId.parse("eu/n1/a");
+    private static final ReplicaId US = ReplicaId.parse("us/n1/a");
+    private static final Stamp FIRST = new Stamp(HybridTimestamp.ofMicros(1), EU);
+    private static final Stamp SECOND = new Stamp(HybridTimestamp.ofMicros(1), US);
+
+    @Test
+    void creditsThatDoNotAddUpAreRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Register(FIRST, true, Credits.NONE))
+                .withMessage("credits of a present edge add up to 0");
+        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, false, Credits.of(EU, 1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, true, Credits.of(EU, 2)));
+    }
+
+    @Test
+    void creditsThatWouldAddUpIfTheyWrappedAreRefused() {
+        // Four times the largest and 5 are 2^32 + 1.
+        Credits credits = Credits.of(EU, 5);
+        for (int i = 0; i < 4; i++) {
+            credits = credits.plus(ReplicaId.of("r" + i, "n1", "a"), Credits.MAX_AMOUNT);
+        }
+        Credits wrapping = credits;
+
+        assertThat((int) wrapping.sum()).isEqualTo(1);
+        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, true, wrapping));
+    }
+
+    @Test
+    void anUnlikeOfAnothersLikeKeepsBothCredits() {
+        Register like = CountingRule.tap(Register.NEVER, true, FIRST);
+        Register unlike = CountingRule.tap(like, false, SECOND);
+
+        assertThat(unlike.isTombstone()).isTrue();
+        assertThat(unlike.credits()).hasToString("{eu/n1/a:+1, us/n1/a:-1}");
+    }
+
+    @Test
+    void aLikeThatIsRepeatedIsThereSinceTheFirst() {
+        Stamp later = new Stamp(FIRST.time().next(), FIRST.replica());
+        Register like = CountingRule.tap(Register.NEVER, true, FIRST);
+        Register again = CountingRule.tap(like, true, later);
+        Register unlike = CountingRule.tap(again, false, new Stamp(later.time().next(), FIRST.replica()));
+
+        assertThat(again.stamp()).isEqualTo(later);
+        assertThat(again.since()).isEqualTo(FIRST.time());
+        assertThat(unlike.since()).isEqualTo(unlike.stamp().time());
+        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, true, like.credits(), later.time()));
+    }
+
+    @Test
+    void whatWasNeverWrittenIsNoTombstone() {
+        assertThat(Register.NEVER.isNever()).isTrue();
+        assertThat(Register.NEVER.isTombstone()).isFalse();
+        assertThat(Register.merge(Register.NEVER, Register.NEVER)).isEqualTo(Register.NEVER);
+    }
+
+    @Test
+    void atTheSameTimeTheLargerReplicaWins() {
+        Register eu = CountingRule.tap(Register.NEVER, true, FIRST);
+        Register us = CountingRule.tap(Register.NEVER, false, SECOND);
+
+        assertThat(Register.merge(eu, us)).isEqualTo(us);
+        assertThat(Register.merge(us, eu)).isEqualTo(us);
+    }
+
+    @Test
+    void aTapThatIsNotAfterTheRegisterIsRefused() {
+        Register written = CountingRule.tap(Register.NEVER, true, FIRST);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> CountingRule.tap(written, false, FIRST));
+    }
+}

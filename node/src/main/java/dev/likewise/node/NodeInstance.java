@@ -1,0 +1,527 @@
+package dev.likewise.node;
+
+import dev.likewise.crdt.Member;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.audit.AuditedNode;
+import dev.likewise.node.audit.Auditor;
+import dev.likewise.node.audit.PeerVectors;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.disk.DataHome;
+import dev.likewise.node.disk.DataWatch;
+import dev.likewise.node.disk.DiskException;
+import dev.likewise.node.disk.StoreBackups;
+import dev.likewise.node.disk.TapRecovery;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.HttpSettings;
+import dev.likewise.node.http.Neighbours;
+import dev.likewise.node.http.NodeHttp;
+import dev.likewise.node.http.Observed;
+import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.metrics.NodeMetrics;
+import dev.likewise.node.metrics.Sources;
+import dev.likewise.node.peer.Addresses;
+import dev.likewise.node.peer.LinkLog;
+import dev.likewise.node.peer.LocalNode;
+import dev.likewise.node.peer.PeerLinks;
+import dev.likewise.node.peer.PeerSettings;
+import dev.likewise.node.peer.ShardInbox;
+import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.replication.link.Gossip;
+import dev.likewise.replication.link.LinkDriver;
+import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Replica.Beginning;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One replica's time on a node: the store, the engine, the links and the HTTP servers, from {@link #start} to {@link #close}.
+ * Safe for all threads.
+ *
+ * <p>The start goes from the bottom up: store, writers, HTTP (its port is known, but it is not ready), links, taps. The stop
+ * goes the other way, so that every acknowledged tap is durable and, if a peer is up, sent.
+ */
+final class NodeInstance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeInstance.class);
+    private static final long LINKS_STOP_MILLIS = 1_000;
+    /** How long taps wait for peers that neither answer nor refuse. */
+    private static final long CLOCKS_MILLIS = 2_000;
+
+    private final NodeConfig config;
+    private final Optional<LocalRegions> regions;
+    private final DataHome home;
+    private final SystemClock clock = new SystemClock();
+    private final Engine engine;
+    private final PeerLinks links;
+    private final PeerVectors vectors = new PeerVectors();
+    private final Auditor auditor;
+    private final TapRecovery tapRecovery;
+    private final StoreBackups backups;
+    private final DataWatch watch;
+    private final Warnings warnings;
+    private final NodeMetrics metrics;
+    private final HttpBackend backend;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean joining;
+    private volatile boolean serving = true;
+    private volatile NodeHttp http;
+    private InetSocketAddress gossipAddress;
+
+    private NodeInstance(
+            NodeConfig config,
+            Optional<LocalRegions> regions,
+            DataHome home,
+            RocksNodeStore store,
+            BiConsumer<NodeInstance, String> ended) {
+        this.config = config;
+        this.regions = regions;
+        this.home = home;
+        ReplicaId self = store.identity().replica();
+        engine = new Engine(
+                config.settings().engine(),
+                config.placement(),
+                self,
+                clock,
+                Stepper.Factory.replicas(
+                        config.replica(),
+                        self,
+                        () -> joining ? home.files().beginning() : Beginning.SETTLED),
+                store,
+                home::reopen);
+        tapRecovery = new TapRecovery(home, engine);
+        backups = new StoreBackups(
+                home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
+        watch = new DataWatch(home.files().dir(), engine::diskGone);
+        engine.whenDoubted(why -> ended.accept(this, why));
+        Beginning beginning = home.files().beginning();
+        if (beginning != Beginning.SETTLED) {
+            joining = true;
+            engine.joinFirst(whyJoining(beginning), this::joined);
+        }
+        links = new PeerLinks(
+                PeerSettings.of(config),
+                new LocalNode(self, engine::members, engine::views),
+                clock::now,
+                this::gossip,
+                new Inbox());
+        engine.whenForked(links::retireForked);
+        auditor = new Auditor(
+                config.settings().audit(),
+                new AuditedNode(self, config.placement(), engine::store, engine::members, engine::deliver),
+                vectors,
+                Clock.systemUTC(),
+                System::nanoTime,
+                new SplittableRandom());
+        warnings = new Warnings(this::servers, links, Clock.systemUTC());
+        View view = new View();
+        HttpCounters counters = new HttpCounters();
+        metrics = new NodeMetrics(sources(view, counters));
+        engine.observe(metrics.turns());
+        backend = new HttpBackend(
+                engine.taps(),
+                engine.reads(),
+                engine.receipts(),
+                engine.events(),
+                view,
+                auditor,
+                links,
+                backups,
+                config.settings().access().chaos() ? Optional.of(new LocalFaults()) : Optional.empty(),
+                config.effective(),
+                new Observed(counters, metrics.requests(), metrics, engine.hotPosts()),
+                Clock.systemUTC());
+    }
+
+    private Sources sources(NodeView view, HttpCounters counters) {
+        return new Sources(
+                view,
+                engine,
+                counters,
+                auditor,
+                config.settings().audit().everyMillis(),
+                () -> (RocksNodeStore) engine.store(),
+                home.files().dir(),
+                this::logBytesMax,
+                warnings::certificates,
+                () -> warnings.fileTroubles().size(),
+                backups::newest,
+                () -> clock.now().wallMicros(),
+                Clock.systemUTC());
+    }
+
+    /** The limit for all members' logs. The own log is kept for peers and for consumers of events. */
+    private long logBytesMax() {
+        long forPeers = config.settings().replication().logRetentionBytes();
+        long own = Math.max(forPeers, config.settings().replication().eventsRetentionBytes());
+        return own + forPeers * Math.max(0, engine.members().active().size() - 1);
+    }
+
+    /**
+     * Starts an instance, see {@link Node#start(NodeConfig)}.
+     *
+     * @param regions all nodes of this process, if the public port serves them too
+     * @param ended called once, on any thread, with the reason, if this replica must not continue. It refuses taps then
+     */
+    static NodeInstance start(
+            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> ended) {
+        requireKeys(config);
+        NodeInstance node = assemble(config, regions, ended);
+        try {
+            node.begin();
+            return node;
+        } catch (IOException e) {
+            node.end();
+            throw new StartException(e.getMessage(), e);
+        } catch (RuntimeException e) {
+            node.end();
+            throw e;
+        }
+    }
+
+    /** Checks key files first, so that a wrong file name does not found a cluster. */
+    private static void requireKeys(NodeConfig config) {
+        try {
+            NodeHttp.requireKeys(HttpSettings.of(config));
+            PeerLinks.requireKeys(PeerSettings.of(config));
+        } catch (IOException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    private static NodeInstance assemble(
+            NodeConfig config, Optional<LocalRegions> regions, BiConsumer<NodeInstance, String> ended) {
+        DataHome home = new DataHome(config);
+        RocksNodeStore store;
+        try {
+            store = home.open();
+        } catch (DiskException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+        try {
+            return new NodeInstance(config, regions, home, store, ended);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private void begin() throws IOException {
+        engine.start();
+        http = NodeHttp.start(HttpSettings.of(config), backend, regions.map(each -> (Neighbours) each));
+        if (joining) {
+            LOG.info(
+                    home.files().beginning() == Beginning.FOUNDING
+                            ? "founding: waits until it has met a peer, which may have what this node lacks; dialling"
+                                    + " {}"
+                            : "joining: waits for a peer that seeds it; dialling {}",
+                    config.peers().isEmpty() ? "the members it knows" : String.join(", ", config.peers()));
+        }
+        gossipAddress = links.start();
+        engine.sendTo(links::send);
+        // Before the first tap, because stamps of a wrong clock win or lose wrongly for a long time.
+        if (!links.awaitClockCompared(CLOCKS_MILLIS)) {
+            LOG.warn("this node takes taps though not all peers have answered, so its clock may be wrong");
+        }
+        engine.open();
+        auditor.start();
+        watch.start();
+        warnings.start();
+        if (!joining) {
+            tapRecovery.start();
+        }
+        LOG.info(
+                "{} serves {}, admin {}, gossip {}",
+                engine.self(),
+                Addresses.advertised(httpAddress()),
+                Addresses.advertised(adminAddress()),
+                Addresses.advertised(gossipAddress));
+        if (config.settings().access().insecure()) {
+            LOG.warn("insecure: whoever reaches this node's addresses can do everything");
+        }
+    }
+
+    private static String whyJoining(Beginning beginning) {
+        return beginning == Beginning.FOUNDING
+                ? "joining: this node is empty and has met no peer yet that could have what it lacks; start one of its"
+                        + " peers, or this node without --peer if it is to be the only one"
+                : "joining: this node fetches what its cluster has";
+    }
+
+    private void joined() {
+        home.files().noteJoined();
+        joining = false;
+        LOG.info("joined: this node has what its cluster had");
+        tapRecovery.start();
+    }
+
+    private boolean isDialled(String address) {
+        MemberTable members = engine.members();
+        return config.peers().contains(address)
+                || members.active().stream()
+                        .anyMatch(member -> members.get(member).gossip().contains(address));
+    }
+
+    private Gossip gossip(InetSocketAddress bound, LinkDriver driver) {
+        String link =
+                config.settings().node().advertiseGossip().map(Object::toString).orElseGet(() -> Addresses.advertised(bound));
+        String scheme = config.settings().tls().certFile().isPresent() ? "https" : "http";
+        String url = config.settings().node().advertiseHttp()
+                .orElseGet(() -> scheme + "://" + Addresses.advertised(httpAddress()));
+        return new Gossip(
+                config.gossip(),
+                engine.self(),
+                new Member(0, List.of(link), List.of(url), false),
+                engine.members(),
+                engine::views,
+                new SplittableRandom(),
+                driver);
+    }
+
+    /** Both servers; empty before their start and once the node stops. */
+    Optional<NodeHttp> servers() {
+        return serving ? Optional.ofNullable(http) : Optional.empty();
+    }
+
+    InetSocketAddress httpAddress() {
+        return http.httpAddress();
+    }
+
+    InetSocketAddress adminAddress() {
+        return http.adminAddress();
+    }
+
+    InetSocketAddress gossipAddress() {
+        return gossipAddress;
+    }
+
+    /** All that HTTP and embedding code use of this instance. */
+    HttpBackend backend() {
+        return backend;
+    }
+
+    /** Stops as {@link Node#close} says. */
+    @Override
+    public void close() {
+        if (closing.compareAndSet(false, true)) {
+            LOG.info("{} stops", engine.self());
+            try {
+                drain();
+            } catch (InterruptedException e) {
+                // An interrupt makes the stop faster, but it still closes everything.
+                Thread.currentThread().interrupt();
+            } finally {
+                end();
+            }
+            LOG.info("{} has stopped", engine.self());
+        }
+    }
+
+    /**
+     * Notes durably that this replica must not continue, so that the next start replaces it. Reads go on until {@link #end}.
+     * Blocks for the disk; may be repeated.
+     *
+     * @throws UncheckedIOException if the note cannot be written
+     * @throws StoreException if the disk has no room for another start
+     */
+    void giveUp(String why) {
+        tapRecovery.close();
+        home.giveUp(engine.self(), why);
+    }
+
+    private void drain() throws InterruptedException {
+        if (!engine.drain(config.settings().serving().drainMillis())) {
+            LOG.warn("Some taps are left without an answer");
+        }
+        http.drain();
+        boolean anyPeer = links.status().stream().anyMatch(peer -> peer.state().equals("up"));
+        if (anyPeer && !engine.awaitSent(config.settings().serving().stopShipMillis())) {
+            LOG.warn("Stopping with own records that no peer has; they are sent after the next start");
+        }
+    }
+
+    /** Stops at once: answers the taps under way, tells the peers, closes. Records that no peer has stay on the disk. */
+    void end() {
+        serving = false;
+        watch.close();
+        warnings.close();
+        tapRecovery.close();
+        backups.close();
+        auditor.close();
+        links.stop(LINKS_STOP_MILLIS);
+        if (http != null) {
+            http.close();
+        }
+        engine.stop();
+        metrics.close();
+    }
+
+    /** Takes what links bring. On the links' event loop. */
+    private final class Inbox implements ShardInbox {
+        private final LinkLog log = new LinkLog(NodeInstance.this::isDialled, clock::ticks);
+
+        @Override
+        public void deliver(int shard, Input input) {
+            vectors.overhear(shard, input);
+            engine.deliver(shard, input);
+        }
+
+        @Override
+        public void membersChanged(MemberTable members) {
+            engine.membersChanged(members);
+        }
+
+        @Override
+        public void note(LinkEvent event) {
+            log.note(event);
+        }
+
+        @Override
+        public void copied(String why) {
+            engine.doubt(why);
+        }
+
+        @Override
+        public void dialFailed(String address, String reason) {
+            log.dialFailed(address, reason);
+        }
+
+        @Override
+        public void clockJudged(Optional<String> wrong) {
+            engine.clockJudged(wrong);
+        }
+
+        @Override
+        public long pendingBytes() {
+            return engine.waitingRecordBytes();
+        }
+    }
+
+    private final class View implements NodeView {
+        @Override
+        public String cluster() {
+            return config.cluster();
+        }
+
+        @Override
+        public ReplicaId self() {
+            return engine.self();
+        }
+
+        @Override
+        public ShardPlacement placement() {
+            return config.placement();
+        }
+
+        @Override
+        public Optional<String> notReady() {
+            return engine.refusal();
+        }
+
+        @Override
+        public Optional<String> notReadable() {
+            return engine.refusalOfReads();
+        }
+
+        @Override
+        public List<String> warnings() {
+            return warnings.all();
+        }
+
+        @Override
+        public boolean isJoining() {
+            return joining;
+        }
+
+        @Override
+        public long tapAgeLimitMillis() {
+            return config.settings().replication().tapAgeLimitMillis();
+        }
+
+        @Override
+        public Freshness freshness() {
+            Freshness freshness = engine.freshness();
+            // A joining node may not know the other regions yet, and would claim to be up to date.
+            return joining ? new Freshness(Instant.EPOCH, freshness.behind(), freshness.lagMillis()) : freshness;
+        }
+
+        @Override
+        public MemberTable members() {
+            return engine.members();
+        }
+
+        @Override
+        public List<PeerStatus> peers() {
+            return links.status();
+        }
+
+        @Override
+        public List<ShardView> shards() {
+            return engine.views();
+        }
+
+        @Override
+        public List<ShardDigest> digests() {
+            return engine.digests();
+        }
+    }
+
+    private final class LocalFaults implements Faults {
+        @Override
+        public void putLinkFault(String peer, LinkFault fault) {
+            links.faults().put(peer, fault);
+        }
+
+        @Override
+        public void healLink(String peer) {
+            links.faults().heal(peer);
+        }
+
+        @Override
+        public Map<String, List<LinkFault>> linkFaults() {
+            return links.faults().inForce();
+        }
+
+        @Override
+        public void setClockOffsetMillis(long offset) {
+            clock.setOffsetMillis(offset);
+        }
+
+        @Override
+        public long clockOffsetMillis() {
+            return clock.offsetMillis();
+        }
+
+        @Override
+        public void putDiskFault(DiskFault fault) {
+            home.faults().put(fault);
+        }
+
+        @Override
+        public DiskFault diskFault() {
+            return home.faults().fault();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.likewise.node.api;
+
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A node on one screen: the answer of {@code /v1/admin/status}.
+ *
+ * @param ready whether the node takes reads and writes
+ * @param reasons why the node is not ready
+ * @param warnings problems that an operator must solve although the node is ready
+ * @param asOf every region's acknowledged taps before this time are included in the counts
+ * @param behind regions that the node heard nothing from lately
+ * @param lagMillis age of the counts, by region
+ * @param unsentRecords own records that no peer confirmed
+ * @param pendingShards shards that wait for a snapshot or finish the work of a restart
+ * @param tombstones sums over all shards
+ */
+public record NodeStatus(
+        String cluster,
+        String region,
+        String node,
+        String replica,
+        String version,
+        Instant startedAt,
+        long uptimeMillis,
+        boolean ready,
+        List<String> reasons,
+        List<String> warnings,
+        int shards,
+        int spread,
+        Instant asOf,
+        List<String> behind,
+        Map<String, Long> lagMillis,
+        Links peers,
+        Members members,
+        long unsentRecords,
+        long pendingShards,
+        TombstoneGauges tombstones,
+        Audits.Summary audit) {
+    /** Numbers of links, by state. */
+    public record Links(long up, long down, long refused) {}
+
+    /** Numbers of replicas. */
+    public record Members(long active, long retired) {}
+}

@@ -1,0 +1,62 @@
+package dev.likewise.node.api;
+
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.SubjectHash;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The last taps of one user, newest first and at most one for each post. The user's client carries them from node to node, so that
+ * each node can show taps that have not arrived there yet. Immutable.
+ *
+ * @param taps at most {@link #TAPS_MAX}
+ */
+public record Session(List<Tap> taps) {
+    /** The most taps in a session. */
+    public static final int TAPS_MAX = 16;
+    /** A session without taps. */
+    public static final Session EMPTY = new Session(List.of());
+
+    /**
+     * One tap.
+     *
+     * @param postHash the {@link SubjectHash} of the post
+     * @param time of the version that the tap wrote
+     * @param liked whether the user likes the post after the tap
+     */
+    public record Tap(long postHash, HybridTimestamp time, boolean liked) {}
+
+    public Session {
+        taps = List.copyOf(taps);
+        if (taps.size() > TAPS_MAX) {
+            throw new IllegalArgumentException("session: " + taps.size() + " taps (expected: up to " + TAPS_MAX + ")");
+        }
+    }
+
+    /** The tap on a post, {@code null} if there is none. */
+    public Tap tapOn(long postHash) {
+        for (int i = 0; i < taps.size(); i++) {
+            if (taps.get(i).postHash() == postHash) {
+                return taps.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** The tap on a post, {@code null} if there is none. */
+    public Tap tapOn(String post) {
+        return taps.isEmpty() ? null : tapOn(SubjectHash.of(post));
+    }
+
+    /** This session with one more tap. It replaces the older tap on the same post, or the oldest of all. */
+    public Session after(Tap tap) {
+        List<Tap> next = new ArrayList<>(TAPS_MAX);
+        next.add(tap);
+        for (Tap older : taps) {
+            if (next.size() < TAPS_MAX && older.postHash() != tap.postHash()) {
+                next.add(older);
+            }
+        }
+        return new Session(next);
+    }
+}

@@ -1,0 +1,267 @@
+package dev.likewise.node.config;
+
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.config.SettingSources.Given;
+import dev.likewise.node.config.Settings.ReplicationSettings;
+import dev.likewise.replication.link.GossipSettings;
+import dev.likewise.replication.replica.ReplicaSettings;
+import java.lang.reflect.RecordComponent;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** All settings of a node, read and checked; see {@code docs/configuration.md}. Immutable. */
+public final class NodeConfig {
+    /** All settings by name. */
+    static final Map<String, SettingItem> ITEMS = items();
+
+    private final Map<String, Given> given;
+    private final List<String> warnings;
+    private final SortedMap<String, String> effective = new TreeMap<>();
+    private final Settings settings;
+
+    private NodeConfig(Map<String, Given> given, List<String> warnings) {
+        this.given = given;
+        this.warnings = List.copyOf(warnings);
+        Map<String, List<?>> values = new TreeMap<>();
+        ITEMS.forEach((name, item) -> values.put(name, read(item, given.get(name))));
+        if (values.get("auth").contains("none")) {
+            // For development and load tests, which have one user and one address.
+            Stream.of("rate-user", "rate-address").filter(name -> !given.containsKey(name)).forEach(name -> values.put(name, List.of(0)));
+        }
+        ITEMS.values().stream()
+                .filter(item -> !item.setting().fixed())
+                .forEach(item -> effective.put(item.name(), item.show(values.get(item.name()))));
+        settings = create(Settings.class, parts().map(part -> part(part, values)));
+        check();
+    }
+
+    private static Map<String, SettingItem> items() {
+        Map<String, SettingItem> items = new LinkedHashMap<>();
+        parts().flatMap(part -> SettingItem.of(part).stream()).forEach(item -> items.put(item.name(), item));
+        return items;
+    }
+
+    /** The records that declare settings. */
+    static Stream<Class<? extends Record>> parts() {
+        return Stream.of(Settings.class.getRecordComponents()).map(part -> part.getType().asSubclass(Record.class));
+    }
+
+    /**
+     * Reads settings from flags, environment, and the file that one of them names; the first that gives a setting wins.
+     *
+     * @param flags by name, without dashes; an empty list means {@code true}. {@code config} names the file
+     * @param environment all variables of the process
+     * @throws IllegalArgumentException if a name is unknown, a value wrong or a combination impossible; one sentence that
+     *     names the setting, the value and what was expected
+     */
+    public static NodeConfig parse(Map<String, List<String>> flags, Map<String, String> environment) {
+        SettingSources sources = new SettingSources(flags, environment);
+        return new NodeConfig(sources.given(), sources.warnings());
+    }
+
+    /** The required settings, everything else by default; for {@link #with}. */
+    public static NodeConfig of(String cluster, String region, String name, Path data) {
+        return parse(
+                Map.of(
+                        "cluster", List.of(cluster),
+                        "region", List.of(region),
+                        "name", List.of(name),
+                        "data", List.of(data.toString())),
+                Map.of());
+    }
+
+    /**
+     * This with other values for one setting, also for a fixed one. Without values the setting has its default again.
+     * Throws like {@link #parse}.
+     */
+    public NodeConfig with(String name, String... changed) {
+        if (!ITEMS.containsKey(name)) {
+            throw new IllegalArgumentException("setting '" + name + "' is not known");
+        }
+        Map<String, Given> copy = new TreeMap<>(given);
+        if (changed.length == 0) {
+            copy.remove(name);
+        } else {
+            copy.put(name, new Given(List.of(changed), "--" + name));
+        }
+        return new NodeConfig(copy, warnings);
+    }
+
+    private static List<?> read(SettingItem item, Given given) {
+        if (given == null) {
+            if (item.isRequired()) {
+                throw new IllegalArgumentException(item.name() + ": is missing (expected: " + item.expected() + ", as --"
+                        + item.name() + " or " + item.environmentName() + ")");
+            }
+            return item.defaults();
+        }
+        if (item.isRepeatable()) {
+            return given.values().stream()
+                    .flatMap(value -> Stream.of(value.split(",")))
+                    .map(String::strip)
+                    .filter(value -> !value.isEmpty())
+                    .map(value -> read(item, value, given.origin()))
+                    .toList();
+        }
+        if (given.values().size() > 1) {
+            throw new IllegalArgumentException(
+                    item.name() + ": given " + given.values().size() + " times (expected: once)");
+        }
+        return List.of(read(item, given.values().get(0), given.origin()));
+    }
+
+    private static Object read(SettingItem item, String text, String origin) {
+        try {
+            return item.parse(text.strip());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new IllegalArgumentException(
+                    item.name() + ": '" + text + "' in " + origin + " (expected: " + item.expected() + ")", e);
+        }
+    }
+
+    /** One record with the defaults of its settings. */
+    static <T extends Record> T defaults(Class<T> part) {
+        Map<String, List<?>> defaults = new TreeMap<>();
+        SettingItem.of(part).forEach(item -> defaults.put(item.name(), item.defaults()));
+        return part(part, defaults);
+    }
+
+    private static <T extends Record> T part(Class<T> part, Map<String, List<?>> values) {
+        return create(part, SettingItem.of(part).stream().map(item -> item.component(values.get(item.name()))));
+    }
+
+    private static <T extends Record> T create(Class<T> type, Stream<Object> components) {
+        Class<?>[] types =
+                Stream.of(type.getRecordComponents()).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        try {
+            return type.getDeclaredConstructor(types).newInstance(components.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot make " + type, e);
+        }
+    }
+
+    /** The rules between settings. */
+    private void check() {
+        require(settings.node().spread() <= settings.node().shards(), "spread", "at most shards, " + settings.node().shards());
+        ReplicationSettings links = settings.replication();
+        require(links.linkTimeoutMillis() > links.heartbeatMillis(), "link-timeout", "more than heartbeat");
+        together("tls-cert-file", "tls-key-file");
+        together("admin-tls-cert-file", "admin-tls-key-file");
+        together("gossip-tls-cert-file", "gossip-tls-key-file");
+        together("gossip-tls-cert-file", "gossip-tls-ca-file");
+        Path data = data().toAbsolutePath().normalize();
+        require(
+                settings.node().backupDir().filter(dir -> dir.toAbsolutePath().normalize().startsWith(data)).isEmpty(),
+                "backup-dir",
+                "a directory outside data, with which it would be lost");
+        differ("admin", "http");
+        differ("gossip", "http");
+        differ("gossip", "admin");
+        boolean keys = has("jwt-secret-file") || has("jwt-jwks-file");
+        require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
+        require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
+        loopback(settings.node().http(), "http", settings.access().isJwt(), "auth jwt");
+        loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
+        loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");
+    }
+
+    private boolean has(String name) {
+        return !effective.get(name).isEmpty();
+    }
+
+    private void require(boolean holds, String name, String expected) {
+        if (!holds) {
+            throw new IllegalArgumentException(name + ": " + effective.get(name) + " (expected: " + expected + ")");
+        }
+    }
+
+    private void together(String one, String other) {
+        require(!has(one) || has(other), one, "with " + other);
+        require(!has(other) || has(one), other, "with " + one);
+    }
+
+    /** Two servers cannot listen on one port. The error of the second server would not say that the first one is there. */
+    private void differ(String name, String before) {
+        String address = effective.get(name);
+        require(address.endsWith(":0") || !address.equals(effective.get(before)), name, "another port than " + before);
+    }
+
+    /** Safe by default: a port that others can reach must identify them. */
+    private void loopback(InetSocketAddress address, String name, boolean isProtected, String needed) {
+        require(
+                isProtected || settings.access().insecure() || address.getAddress().isLoopbackAddress(),
+                name,
+                "a loopback address; others need " + needed + ", or --insecure");
+    }
+
+    /** Every setting by name, as text; empty where there is no value. Secrets appear only as names of files. */
+    public SortedMap<String, String> effective() {
+        return Collections.unmodifiableSortedMap(effective);
+    }
+
+    /** A sentence for each setting that was given and has no effect. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /** The settings by the part of the node that uses them. */
+    public Settings settings() {
+        return settings;
+    }
+
+    public String cluster() {
+        return settings.node().cluster();
+    }
+
+    public String region() {
+        return settings.node().region();
+    }
+
+    public String name() {
+        return settings.node().name();
+    }
+
+    /** The data directory. */
+    public Path data() {
+        return settings.node().data();
+    }
+
+    /** Whether an empty data directory founds a cluster. */
+    public boolean found() {
+        return settings.node().found();
+    }
+
+    /** Gossip addresses of other nodes, {@code host:port}. */
+    public List<String> peers() {
+        return settings.node().peers().stream().map(HostPort::toString).toList();
+    }
+
+    public ShardPlacement placement() {
+        return new ShardPlacement(settings.node().shards(), settings.node().spread());
+    }
+
+    /** The limits of each shard's replica. */
+    public ReplicaSettings replica() {
+        return settings.replication().replica(settings.node().shards());
+    }
+
+    /** The limits of the links to other nodes. */
+    public GossipSettings gossip() {
+        ReplicationSettings links = settings.replication();
+        return new GossipSettings(
+                cluster(),
+                placement(),
+                peers(),
+                links.heartbeatMillis(),
+                links.linkTimeoutMillis(),
+                links.redialMinMillis(),
+                links.redialMaxMillis());
+    }
+}

@@ -1,0 +1,184 @@
+package dev.likewise.node.config;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One setting: reads, checks and shows its values.
+ *
+ * @param setting what its record says of it
+ * @param type the Java type of one value
+ * @param holder {@code List} if it can be given several times, {@code Optional} if it may have no value, else the type
+ */
+record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
+    private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18})([A-Za-z]*)");
+    private static final List<Unit> COUNTS = List.of(new Unit("", 1));
+    private static final List<Unit> SIZES =
+            List.of(new Unit("GiB", 1L << 30), new Unit("MiB", 1L << 20), new Unit("KiB", 1L << 10), new Unit("", 1));
+    private static final List<Unit> DURATIONS = List.of(
+            new Unit("d", 86_400_000), new Unit("h", 3_600_000), new Unit("min", 60_000), new Unit("s", 1_000), new Unit("ms", 1));
+
+    /** Defaults that depend on the machine. */
+    private static final Map<String, Long> OF_MACHINE = ofMachine();
+
+    private record Unit(String name, long factor) {}
+
+    private static Map<String, Long> ofMachine() {
+        long processors = Runtime.getRuntime().availableProcessors();
+        long half = Math.min(256, Math.max(1, processors / 2));
+        MemoryShares memory = MemoryShares.here();
+        return Map.of(
+                "writers", half,
+                "auth-threads", half,
+                "read-threads", Math.min(256, Math.max(4, processors)),
+                "count-cache-bytes", memory.countCache(),
+                "block-cache-bytes", memory.blockCache(),
+                "write-buffer-bytes", memory.writeBuffer(),
+                "bodies-bytes-max", Math.min(64L << 20, memory.direct() / 2),
+                "live-watched-max", Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 4_096));
+    }
+
+    /** The settings of a record, in the order of its components. */
+    static List<SettingItem> of(Class<? extends Record> part) {
+        return Stream.of(part.getRecordComponents()).map(SettingItem::of).toList();
+    }
+
+    private static SettingItem of(RecordComponent component) {
+        Type type = component.getGenericType();
+        Class<?> value = (Class<?>)
+                (type instanceof ParameterizedType holder ? holder.getActualTypeArguments()[0] : type);
+        return new SettingItem(component.getAnnotation(Setting.class), value, component.getType());
+    }
+
+    String name() {
+        return setting.name();
+    }
+
+    String environmentName() {
+        return "LIKEWISE_" + name().toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    boolean isRepeatable() {
+        return holder == List.class;
+    }
+
+    boolean isRequired() {
+        return holder == type && setting.value().isEmpty();
+    }
+
+    boolean dependsOnMachine() {
+        return OF_MACHINE.containsKey(name());
+    }
+
+    /** The values when none is given; empty if there is no default. */
+    List<?> defaults() {
+        if (dependsOnMachine()) {
+            long value = OF_MACHINE.get(name());
+            return List.of(type == int.class ? (Object) (int) value : (Object) value);
+        }
+        return setting.value().isEmpty() ? List.of() : List.of(parse(setting.value()));
+    }
+
+    /** The allowed values in a few words; completes "expected: …". */
+    String expected() {
+        if (!setting.expected().isEmpty()) {
+            return setting.expected();
+        }
+        if (!setting.range().isEmpty()) {
+            List<Unit> units = units();
+            return (units == SIZES ? "a size from " : units == DURATIONS ? "a duration from " : "") + setting.range();
+        }
+        return type == boolean.class ? "true or false" : setting.pattern().replace("|", " or ");
+    }
+
+    private List<Unit> units() {
+        String range = setting.range();
+        return range.endsWith("iB") ? SIZES : range.matches(".*[0-9]") ? COUNTS : DURATIONS;
+    }
+
+    /**
+     * Reads one value.
+     *
+     * @throws IllegalArgumentException if it is not allowed; {@link #expected} says what is, not the message
+     * @throws ArithmeticException as well
+     */
+    Object parse(String text) {
+        if (!setting.range().isEmpty()) {
+            long value = number(text);
+            String[] ends = setting.range().split(" to ");
+            require(value >= number(ends[0]) && value <= number(ends[1]));
+            return type == int.class ? (Object) Math.toIntExact(value) : (Object) value;
+        }
+        if (type == boolean.class) {
+            require(text.matches("true|false"));
+            return Boolean.valueOf(text);
+        }
+        if (type == Path.class) {
+            require(!text.isEmpty());
+            return Path.of(text);
+        }
+        if (type == InetSocketAddress.class) {
+            return HostPort.parse(text, 0).resolve();
+        }
+        if (type == HostPort.class) {
+            return HostPort.parse(text, 1);
+        }
+        if (type == AddressBlock.class) {
+            return AddressBlock.parse(text);
+        }
+        require(text.matches(setting.pattern()));
+        return text;
+    }
+
+    private long number(String text) {
+        Matcher form = NUMBER.matcher(text);
+        require(form.matches());
+        for (Unit unit : units()) {
+            if (unit.name.equals(form.group(2))) {
+                return Math.multiplyExact(Long.parseLong(form.group(1)), unit.factor);
+            }
+        }
+        throw new IllegalArgumentException("no unit");
+    }
+
+    private static void require(boolean allowed) {
+        if (!allowed) {
+            throw new IllegalArgumentException("not allowed");
+        }
+    }
+
+    /** The text that reads as these values. */
+    String show(List<?> values) {
+        return String.join(",", values.stream().map(this::show).toList());
+    }
+
+    /** A number in the largest unit in which it is whole. */
+    private String show(Object value) {
+        if (value instanceof Number number) {
+            long rest = number.longValue();
+            List<Unit> units = units();
+            Unit least = units.get(units.size() - 1);
+            Unit unit = units.stream()
+                    .filter(one -> rest != 0 && rest % one.factor == 0)
+                    .findFirst()
+                    .orElse(least);
+            return rest / unit.factor + unit.name;
+        }
+        return value instanceof InetSocketAddress address ? HostPort.text(address) : value.toString();
+    }
+
+    /** The values as the record's component takes them. */
+    Object component(List<?> values) {
+        return isRepeatable() ? values : holder == Optional.class ? values.stream().findFirst() : values.get(0);
+    }
+}

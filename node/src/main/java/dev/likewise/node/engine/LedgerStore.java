@@ -1,0 +1,44 @@
+package dev.likewise.node.engine;
+
+import dev.likewise.node.api.Receipt;
+import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoreException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A store that also keeps receipts and can recover from failures. Receipts belong to this node alone: replicas neither read nor
+ * send them.
+ */
+public interface LedgerStore extends NodeStore {
+    /**
+     * Like {@link #commit(List)}, with receipts in the same atomic write; either list may be empty.
+     *
+     * @param wallMillis the time of day, from which the receipts' expiry counts
+     */
+    void commit(List<Commit> commits, List<Receipt> receipts, long wallMillis);
+
+    /** A committed receipt, durable or not. May block, and fails like the methods of {@link ShardReader}. */
+    Optional<Receipt> receipt(String user, ReceiptKey key);
+
+    /** Whether this store, after a failed write, never writes again until it is closed and opened. */
+    boolean needsReopen();
+
+    /**
+     * Tests whether this store could be opened again if it were closed now. It stays open, because a closed store serves no
+     * reads. Blocks.
+     *
+     * @throws StoreException if opening would probably fail
+     */
+    void requireReopenable();
+
+    /**
+     * Tests whether this store takes writes, without changing data. Blocks.
+     *
+     * @throws StoreException if it does not
+     */
+    void probe();
+}

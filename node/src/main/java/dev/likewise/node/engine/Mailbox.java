@@ -1,0 +1,109 @@
+package dev.likewise.node.engine;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jctools.queues.MessagePassingQueue;
+import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
+import org.jctools.queues.varhandle.MpscVarHandleArrayQueue;
+
+/**
+ * The inputs that wait for one writer. Many threads put, one takes.
+ *
+ * <p>There are three queues, each in order; nothing depends on the order between them. Taps are bounded and refused when their
+ * queue is full. Inputs from peers always have room, because the link protocol bounds them. So a flood of taps never blocks
+ * records, and neither kind takes the other's share of a step. Count lane messages come first, because their purpose is to be
+ * early.
+ */
+final class Mailbox {
+    private static final int CHUNK = 1_024;
+    private static final int LANE_CHUNK = 64;
+
+    private final MessagePassingQueue<ShardInput> taps;
+    private final MessagePassingQueue<ShardInput> fromPeers = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
+    private final MessagePassingQueue<ShardInput> lane = new MpscUnboundedVarHandleArrayQueue<>(LANE_CHUNK);
+    private final AtomicLong recordBytes = new AtomicLong();
+    private final Wakeup doorbell;
+    private final int capacity;
+
+    /**
+     * @param capacity how many taps may wait
+     * @param doorbell rung after each input
+     */
+    Mailbox(int capacity, Wakeup doorbell) {
+        this.taps = new MpscVarHandleArrayQueue<>(Math.max(2, capacity));
+        this.capacity = capacity;
+        this.doorbell = doorbell;
+    }
+
+    /** Adds a tap; false if there is no room. Any thread; never blocks. */
+    boolean offerTap(ShardInput tap) {
+        if (taps.size() >= capacity || !taps.offer(tap)) {
+            return false;
+        }
+        doorbell.ring();
+        return true;
+    }
+
+    /** Adds an input that is not a tap; there is always room. Any thread; never blocks. */
+    void put(ShardInput letter) {
+        recordBytes.addAndGet(letter.recordBytes());
+        (letter.isLane() ? lane : fromPeers).offer(letter);
+        doorbell.ring();
+    }
+
+    /** Takes at most {@code limit} taps and returns their number. Only the writer. */
+    int drainTaps(Consumer<ShardInput> taker, int limit) {
+        return taps.drain(taker::accept, limit);
+    }
+
+    /**
+     * Takes count lane messages up to a number and a size, but at least one if there is any. Only the writer.
+     */
+    void drainLane(Consumer<ShardInput> taker, int limit, int limitBytes) {
+        drain(lane, taker, limit, limitBytes);
+    }
+
+    /** Like {@link #drainLane}, for all other inputs from peers. */
+    void drainFromPeers(Consumer<ShardInput> taker, int limit, int limitBytes) {
+        drain(fromPeers, taker, limit, limitBytes);
+    }
+
+    private void drain(MessagePassingQueue<ShardInput> queue, Consumer<ShardInput> taker, int limit, int limitBytes) {
+        long bytes = 0;
+        for (int i = 0; i < limit && bytes < limitBytes; i++) {
+            ShardInput letter = queue.poll();
+            if (letter == null) {
+                break;
+            }
+            bytes += letter.recordBytes();
+            taker.accept(letter);
+        }
+        if (bytes > 0) {
+            recordBytes.addAndGet(-bytes);
+        }
+    }
+
+    /** The size of the waiting records and count lane messages. */
+    long recordBytes() {
+        return recordBytes.get();
+    }
+
+    boolean isEmpty() {
+        return hasOnlyRecords() && fromPeers.isEmpty();
+    }
+
+    /** Whether only inputs for {@link #drainFromPeers} wait. */
+    boolean hasOnlyRecords() {
+        return taps.isEmpty() && lane.isEmpty();
+    }
+
+    /** About how many taps wait. */
+    int taps() {
+        return taps.size();
+    }
+
+    /** About how many inputs wait. */
+    int size() {
+        return taps.size() + fromPeers.size() + lane.size();
+    }
+}

@@ -1,2 +1,0 @@
-/** Files that a node reads again when they change: keys and certificates. */
-package dev.likewise.node.files;

@@ -1,0 +1,181 @@
+package dev.likewise.node.http.admin;
+
+import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Injects faults into links, the clock and the disk. Members that a request leaves out mean no fault. */
+record FaultRoutes(NodeView view, Faults faults) {
+    private static final Set<String> LINK_FIELDS =
+            Set.of("direction", "state", "delay_ms", "jitter_ms", "loss", "bytes_per_second", "for_ms");
+    private static final String OFFSET = "offset_ms";
+    /** A century. A larger offset could overflow. */
+    private static final long OFFSET_MILLIS_MAX = 3_155_760_000_000L;
+
+    private static final String FSYNC_DELAY = "fsync_delay_ms";
+    private static final String FAIL = "fail";
+
+    void links(Request request, Responder responder) {
+        Map<String, Object> links = new TreeMap<>();
+        faults.linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
+        respond(responder, Map.of("links", links));
+    }
+
+    void link(Request request, Responder responder) {
+        String peer = request.pathText("peer");
+        if (faultsOn(peer).isEmpty()
+                && view.peers().stream().noneMatch(status -> isName(peer, status.replica()))) {
+            throw unknown("'" + peer + "' is no peer of " + view.self().region() + "/"
+                    + view.self().node());
+        }
+        respondLink(responder, peer);
+    }
+
+    void putLink(Request request, Responder responder) {
+        String peer = request.pathText("peer");
+        LinkFault fault = linkFault(JsonFields.read(request.body()));
+        orNotFound(() -> faults.putLinkFault(peer, fault));
+        respondLink(responder, peer);
+    }
+
+    void healLink(Request request, Responder responder) {
+        String peer = request.pathText("peer");
+        orNotFound(() -> faults.healLink(peer));
+        respondLink(responder, peer);
+    }
+
+    private static LinkFault linkFault(JsonFields fields) {
+        fields.requireOnly(LINK_FIELDS);
+        String direction = fields.oneOf("direction", "both", "in", "out", "both");
+        String state = fields.oneOf("state", "open", "open", "cut");
+        try {
+            return new LinkFault(
+                    LinkFault.Direction.valueOf(direction.toUpperCase(Locale.ROOT)),
+                    state.equals("cut"),
+                    fields.integer("delay_ms", 0),
+                    fields.integer("jitter_ms", 0),
+                    fields.number("loss", 0),
+                    fields.integer("bytes_per_second", 0),
+                    fields.integer("for_ms", 0));
+        } catch (IllegalArgumentException e) {
+            String message = e.getMessage();
+            throw ProblemException.field(message.split(":", 2)[0], message);
+        }
+    }
+
+    private static void orNotFound(Runnable change) {
+        try {
+            change.run();
+        } catch (IllegalArgumentException e) {
+            throw unknown(e.getMessage() == null ? "no such peer" : e.getMessage());
+        }
+    }
+
+    private static ProblemException unknown(String why) {
+        return new ProblemException(ProblemType.NOT_FOUND, why);
+    }
+
+    private List<LinkFault> faultsOn(String peer) {
+        List<LinkFault> found = new ArrayList<>();
+        faults.linkFaults().forEach((replica, list) -> {
+            if (isName(peer, replica)) {
+                found.addAll(list);
+            }
+        });
+        return found;
+    }
+
+    /**
+     * Whether a name means a peer: by its replica id, {@code region/node}, its node or its region.
+     *
+     * @param replica a replica id, {@code region/node}, or an address while the id is unknown
+     */
+    private static boolean isName(String name, String replica) {
+        String[] parts = replica.split("/", 3);
+        if (parts.length == 1) {
+            return name.equals(replica);
+        }
+        String node = parts[0] + "/" + parts[1];
+        boolean shorter = parts.length == 2 && name.startsWith(node + "/");
+        return shorter || List.of(replica, node, parts[0], parts[1]).contains(name);
+    }
+
+    private void respondLink(Responder responder, String peer) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("peer", peer);
+        json.put("faults", json(faultsOn(peer)));
+        respond(responder, json);
+    }
+
+    private static List<Map<String, Object>> json(List<LinkFault> list) {
+        List<Map<String, Object>> all = new ArrayList<>();
+        for (LinkFault fault : list) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("direction", fault.direction());
+            json.put("state", fault.cut() ? "cut" : "open");
+            json.put("delay_ms", fault.delayMillis());
+            json.put("jitter_ms", fault.jitterMillis());
+            json.put("loss", fault.loss());
+            json.put("bytes_per_second", fault.bytesPerSecond());
+            json.put("for_ms", fault.forMillis());
+            all.add(json);
+        }
+        return all;
+    }
+
+    void clock(Request request, Responder responder) {
+        respond(responder, Map.of(OFFSET, faults.clockOffsetMillis()));
+    }
+
+    void putClock(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(OFFSET));
+        fields.require(OFFSET);
+        long offset = fields.integer(OFFSET, 0);
+        if (Math.abs(offset) > OFFSET_MILLIS_MAX || offset == Long.MIN_VALUE) {
+            throw ProblemException.field(
+                    OFFSET, OFFSET + ": " + offset + " (expected: up to " + OFFSET_MILLIS_MAX + " either way)");
+        }
+        faults.setClockOffsetMillis(offset);
+        clock(request, responder);
+    }
+
+    void disk(Request request, Responder responder) {
+        respond(responder, faults.diskFault());
+    }
+
+    void putDisk(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(FSYNC_DELAY, FAIL));
+        boolean fail = fields.flag(FAIL, false);
+        try {
+            faults.putDiskFault(new DiskFault(fields.integer(FSYNC_DELAY, 0), fail));
+        } catch (IllegalArgumentException e) {
+            throw ProblemException.field(FSYNC_DELAY, e.getMessage());
+        }
+        disk(request, responder);
+    }
+
+    void healDisk(Request request, Responder responder) {
+        faults.putDiskFault(DiskFault.NONE);
+        disk(request, responder);
+    }
+
+    private static void respond(Responder responder, Object body) {
+        responder.respond(AdminApi.json(Status.OK, body));
+    }
+}

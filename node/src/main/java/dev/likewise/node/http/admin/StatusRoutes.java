@@ -1,0 +1,192 @@
+package dev.likewise.node.http.admin;
+
+import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.MemberStatus;
+import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Status;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/** The state of this node: readiness, status, peers, members, digests and hot posts. */
+final class StatusRoutes {
+    private static final int TOP_DEFAULT = 10;
+
+    private final HttpBackend backend;
+    private final NodeView view;
+    private final ReadPool pool;
+    private final Instant started;
+
+    StatusRoutes(HttpBackend backend, ReadPool pool) {
+        this.backend = backend;
+        this.view = backend.view();
+        this.pool = pool;
+        this.started = backend.clock().instant();
+    }
+
+    /**
+     * {@code GET /readyz}: whether the node serves reads, and with {@code ?for=writes} whether it takes taps. A node with a full
+     * disk still serves counts. Two answers keep its reads in a load balancer, also where it is the region's only node.
+     */
+    void readiness(Request request, Responder responder) {
+        List<String> reasons = reasons(request.query().text("for"));
+        respond(
+                responder,
+                reasons.isEmpty() ? Status.OK : Status.UNAVAILABLE,
+                members("ready", reasons.isEmpty(), "reasons", reasons));
+    }
+
+    private List<String> reasons(String purpose) {
+        if (purpose == null || purpose.equals("reads")) {
+            return view.notReadable().stream().toList();
+        }
+        if (purpose.equals("writes")) {
+            return reasons();
+        }
+        throw ProblemException.field("for", "for: '" + purpose + "' (expected: reads or writes)");
+    }
+
+    /** Why the node does not take both reads and writes, one sentence each; empty if it does. */
+    private List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        view.notReady().ifPresent(reasons::add);
+        backend.taps()
+                .refusal()
+                .filter(reason -> !reasons.contains(reason))
+                .ifPresent(reasons::add);
+        return reasons;
+    }
+
+    void status(Request request, Responder responder) {
+        List<String> reasons = reasons();
+        Freshness freshness = view.freshness();
+        Audits.Summary audits = backend.audits().summary();
+        respond(
+                responder,
+                Status.OK,
+                new NodeStatus(
+                        view.cluster(),
+                        view.self().region(),
+                        view.self().node(),
+                        view.self().toString(),
+                        version(),
+                        started,
+                        Duration.between(started, backend.clock().instant()).toMillis(),
+                        reasons.isEmpty(),
+                        reasons,
+                        view.warnings(),
+                        view.placement().shards(),
+                        view.placement().spread(),
+                        freshness.asOf(),
+                        List.copyOf(freshness.behind()),
+                        new TreeMap<>(freshness.lagMillis()),
+                        new NodeStatus.Links(links("up"), links("down"), links("refused")),
+                        new NodeStatus.Members(
+                                view.members().active().size(),
+                                view.members().retired().size()),
+                        sum(ShardView::unsentRecords),
+                        sum(shard -> shard.pending() ? 1 : 0),
+                        new TombstoneGauges(
+                                sum(shard -> shard.tombstones().live()),
+                                sum(shard -> shard.tombstones().credited()),
+                                sum(shard -> shard.tombstones().purged())),
+                        new Audits.Summary(
+                                audits.driftPosts(),
+                                audits.checkedAt(),
+                                audits.running(),
+                                audits.last().map(AuditRoutes::location))));
+    }
+
+    private static String version() {
+        String version = StatusRoutes.class.getPackage().getImplementationVersion();
+        return version == null ? "development" : version;
+    }
+
+    private long links(String state) {
+        return view.peers().stream().filter(peer -> peer.state().equals(state)).count();
+    }
+
+    private long sum(ToLongFunction<ShardView> value) {
+        return view.shards().stream().mapToLong(value).sum();
+    }
+
+    void peers(Request request, Responder responder) {
+        respond(responder, Status.OK, Map.of("peers", view.peers()));
+    }
+
+    /** All replicas that ever were members, as far as this node knows. */
+    void members(Request request, Responder responder) {
+        List<MemberStatus> members = new ArrayList<>();
+        view.members()
+                .asMap()
+                .forEach((replica, member) -> members.add(new MemberStatus(
+                        replica.toString(),
+                        replica.region(),
+                        replica.node(),
+                        replica.incarnation(),
+                        member.gossip(),
+                        member.http(),
+                        member.retired())));
+        respond(responder, Status.OK, Map.of("members", members));
+    }
+
+    /** {@code GET /v1/admin/state}: digests of each shard, to compare nodes without reading all posts. May take seconds. */
+    void digests(Request request, Responder responder) {
+        pool.run(
+                responder,
+                () -> respond(
+                        responder,
+                        Status.OK,
+                        members("replica", view.self().toString(), "shards", view.digests())));
+    }
+
+    void top(Request request, Responder responder) {
+        int n = posts(request.query().text("n"));
+        respond(
+                responder,
+                Status.OK,
+                members(
+                        "posts",
+                        backend.observed().hotPosts().top(n),
+                        "window_seconds",
+                        HotPosts.WINDOW_SECONDS));
+    }
+
+    private static int posts(String text) {
+        if (text == null) {
+            return TOP_DEFAULT;
+        }
+        int n = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
+        if (n < 1 || n > HotPosts.POSTS_MAX) {
+            throw ProblemException.field("n", "n: not so many posts (expected: 1 to " + HotPosts.POSTS_MAX + ")");
+        }
+        return n;
+    }
+
+    /** Two members in this order. */
+    private static Map<String, Object> members(String first, Object one, String second, Object other) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        members.put(first, one);
+        members.put(second, other);
+        return members;
+    }
+
+    private static void respond(Responder responder, Status status, Object body) {
+        responder.respond(AdminApi.json(status, body));
+    }
+}

@@ -1,0 +1,231 @@
+package dev.likewise.node.http.server;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/**
+ * All counters of one node's HTTP side. The HTTP side only adds; {@code node.metrics} reads. Counting never locks or waits. Safe
+ * for all threads.
+ *
+ * @param taps taps by their outcome
+ * @param sheds requests that were shed
+ * @param live pushed counts
+ * @param refused refused tokens
+ * @param tokens hits and misses of the cache of checked tokens
+ * @param samples hits and misses of the cache of first likers
+ */
+public record HttpCounters(
+        TapCounters taps,
+        ReasonCounters<ShedReason> sheds,
+        LiveCounters live,
+        ReasonCounters<TokenFault> refused,
+        CacheCounters tokens,
+        CacheCounters samples) {
+    /** All counters at 0. */
+    public HttpCounters() {
+        this(
+                new TapCounters(),
+                new ReasonCounters<>(ShedReason.class),
+                new LiveCounters(),
+                new ReasonCounters<>(TokenFault.class),
+                new CacheCounters(),
+                new CacheCounters());
+    }
+
+    /** An enum constant that is the value of a metric's label. */
+    private interface Label {
+        String name();
+
+        /** The text in the label. */
+        default String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Why a request was shed. The same request would be accepted when there is less load. */
+    public enum ShedReason implements Label {
+        /** Too many taps wait for a writer. */
+        TAPS,
+        /** Too many reads wait for a thread. */
+        READS,
+        /** Request bodies use too much memory. */
+        BODIES,
+        /** Too many batches run. */
+        BATCHES,
+        /** Too many tokens wait to be checked. */
+        TOKENS,
+        /** Clients watch too many posts. */
+        WATCHERS,
+        /** Too many clients follow the events. */
+        FOLLOWERS,
+        /** This user or address has sent too many requests. */
+        RATE
+    }
+
+    /** Why a token was refused. */
+    public enum TokenFault implements Label {
+        /** It cannot be read, or lacks a required claim. */
+        MALFORMED,
+        /** This node does not know the key that signed it. */
+        KEY,
+        /** The signature is wrong. */
+        SIGNATURE,
+        /** It has expired. */
+        EXPIRED,
+        /** It is not valid yet. */
+        EARLY,
+        /** The issuer is not {@code jwt-issuer}. */
+        ISSUER,
+        /** The audience is not {@code jwt-audience}. */
+        AUDIENCE,
+        /** It was sent to the admin port and is not the admin token. */
+        ADMIN
+    }
+
+    /**
+     * Counts refusals by reason.
+     *
+     * @param <R> the reasons
+     */
+    public static final class ReasonCounters<R extends Enum<R>> {
+        private final Map<R, LongAdder> counts;
+
+        private ReasonCounters(Class<R> reasons) {
+            counts = new EnumMap<>(reasons);
+            Stream.of(reasons.getEnumConstants()).forEach(reason -> counts.put(reason, new LongAdder()));
+        }
+
+        /** Counts one refusal; {@code null} counts nothing. */
+        public void count(R reason) {
+            if (reason != null) {
+                counts.get(reason).increment();
+            }
+        }
+
+        public long get(R reason) {
+            return counts.get(reason).sum();
+        }
+    }
+
+    /** Hits and misses of a cache. */
+    public static final class CacheCounters {
+        private final LongAdder hits = new LongAdder();
+        private final LongAdder misses = new LongAdder();
+
+        private CacheCounters() {}
+
+        public void count(boolean hit) {
+            (hit ? hits : misses).increment();
+        }
+
+        public long hits() {
+            return hits.sum();
+        }
+
+        public long misses() {
+            return misses.sum();
+        }
+    }
+
+    /** Clients that watch counts, and what they were sent. */
+    public static final class LiveCounters {
+        private final LongAdder sockets = new LongAdder();
+        private final LongAdder streams = new LongAdder();
+        private final LongAdder pushes = new LongAdder();
+        private final LongAdder conflations = new LongAdder();
+
+        private LiveCounters() {}
+
+        /** @param change 1 for an opened WebSocket, -1 for one that has ended */
+        public void socket(int change) {
+            sockets.add(change);
+        }
+
+        /** @param change 1 for an opened event stream, -1 for one that has ended */
+        public void stream(int change) {
+            streams.add(change);
+        }
+
+        /** Counts one count that was sent to a client. */
+        public void pushed() {
+            pushes.increment();
+        }
+
+        /** Counts a change that a newer one replaced before it was sent. */
+        public void conflated() {
+            conflations.increment();
+        }
+
+        /** Open WebSockets. */
+        public long sockets() {
+            return sockets.sum();
+        }
+
+        /** Open event streams. */
+        public long streams() {
+            return streams.sum();
+        }
+
+        public long pushes() {
+            return pushes.sum();
+        }
+
+        public long conflations() {
+            return conflations.sum();
+        }
+    }
+
+    /** Taps by how they came and their outcome. */
+    public static final class TapCounters {
+        /** How a tap came. */
+        public enum Via implements Label {
+            /** As its own request. */
+            HTTP,
+            /** As a message of a WebSocket. */
+            SOCKET,
+            /** As a line of a batch. */
+            BATCH
+        }
+
+        /** The outcome of a tap. */
+        public enum Outcome implements Label {
+            /** It changed the like. */
+            CHANGED,
+            /** The like was already as wished. */
+            UNCHANGED,
+            /** The answer was kept from an earlier tap with the same idempotency key. */
+            REPLAYED,
+            /** It came late, after a newer tap. */
+            SUPERSEDED,
+            /** It was refused, or its durability is unknown. */
+            REFUSED,
+            /** It was refused because of load or a rate limit. */
+            SHED
+        }
+
+        private static final int OUTCOMES = Outcome.values().length;
+
+        private final LongAdder[] counts = Stream.generate(LongAdder::new)
+                .limit(2L * OUTCOMES * Via.values().length)
+                .toArray(LongAdder[]::new);
+
+        private TapCounters() {}
+
+        private LongAdder at(Via via, boolean like, Outcome outcome) {
+            return counts[(via.ordinal() * OUTCOMES + outcome.ordinal()) * 2 + (like ? 1 : 0)];
+        }
+
+        /** @param like {@code false} for an unlike */
+        public void count(Via via, boolean like, Outcome outcome) {
+            at(via, like, outcome).increment();
+        }
+
+        /** @param like {@code false} for unlikes */
+        public long get(Via via, boolean like, Outcome outcome) {
+            return at(via, like, outcome).sum();
+        }
+    }
+}

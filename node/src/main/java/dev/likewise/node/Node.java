@@ -7,13 +7,18 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.Neighbours;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.peer.Addresses;
 import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -181,6 +186,49 @@ public final class Node implements AutoCloseable {
             instance.close();
         } finally {
             replacing.unlock();
+        }
+    }
+
+    /**
+     * The nodes of one process, one a region, for development. One of them serves the console, and all the others under {@code
+     * /_dev/}. Safe for all threads.
+     */
+    public static final class LocalRegions implements Neighbours {
+        private final Map<String, Node> nodes = new LinkedHashMap<>();
+
+        /** Adds a region's node, or replaces it. */
+        public synchronized void add(String region, Node node) {
+            nodes.put(region, node);
+        }
+
+        @Override
+        public synchronized List<String> regions() {
+            return List.copyOf(nodes.keySet());
+        }
+
+        @Override
+        public Optional<NodeHttp> servers(String region) {
+            Node node;
+            synchronized (this) {
+                node = nodes.get(region);
+            }
+            return node == null ? Optional.empty() : node.servers();
+        }
+    }
+
+    /**
+     * A node cannot start with these settings. The message is one sentence that says what to do; nothing is left running.
+     */
+    public static final class StartException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        StartException(String message, Throwable cause) {
+            super(message, cause);
+        }
+
+        /** Whether another process listens on one of the node's addresses. */
+        public boolean isAddressInUse() {
+            return getCause() instanceof ListenException listen && listen.isInUse();
         }
     }
 }

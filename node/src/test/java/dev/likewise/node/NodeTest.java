@@ -12,7 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.net.URI;

@@ -13,7 +13,7 @@ import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.store.Tampering;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
 import java.nio.file.Path;

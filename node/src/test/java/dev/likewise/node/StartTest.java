@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Trees;
 import java.nio.file.Files;

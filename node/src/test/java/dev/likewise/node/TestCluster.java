@@ -2,9 +2,10 @@ package dev.likewise.node;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.Accepted;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.node.api.MemberStatus;
-import dev.likewise.node.api.PeerStatus;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.api.NodeStatus.MemberStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

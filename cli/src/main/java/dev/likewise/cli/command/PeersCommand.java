@@ -2,12 +2,12 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.node.api.PeerStatus;
 import dev.likewise.cli.output.Output;
 import dev.likewise.cli.output.Table;
 import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.MemberStatus;
+import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.Retirements.Retired;
 import java.util.stream.Collectors;
 import dev.likewise.cli.output.Output;

@@ -1,12 +1,12 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.LocalRegions;
 import dev.likewise.node.Node;
-import dev.likewise.node.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.LocalRegions;
 import dev.likewise.node.Node;
-import dev.likewise.node.StartException;
 import dev.likewise.replication.store.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

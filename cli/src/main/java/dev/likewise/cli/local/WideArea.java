@@ -1,6 +1,6 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import java.util.List;
 import java.util.Map;
 

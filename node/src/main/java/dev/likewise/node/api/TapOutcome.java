@@ -2,6 +2,7 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.replication.replica.Outcome.TapResult;
 
 /**

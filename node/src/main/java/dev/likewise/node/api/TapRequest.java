@@ -2,6 +2,8 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package dev.likewise.node.disk;
 
-import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.replication.replica.LostTaps;

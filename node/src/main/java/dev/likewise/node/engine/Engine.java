@@ -4,14 +4,15 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.EventLog;
-import dev.likewise.node.api.Freshness;
 import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
-import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
+import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
@@ -389,7 +390,7 @@ public final class Engine {
     }
 
     /** Sets who measures the time of commits and syncs. */
-    public void observe(TurnObserver turns) {
+    public void observe(StepObserver turns) {
         counters.turns = turns;
     }
 

@@ -23,7 +23,7 @@ public final class EngineCounters {
     private final LongAdder snapshotsMerged = new LongAdder();
     private final LongAdder snapshotsLeftFetching = new LongAdder();
     private final LongAdder[] shardTaps;
-    volatile TurnObserver turns = TurnObserver.NONE;
+    volatile StepObserver turns = StepObserver.NONE;
 
     /** @param shards the number of shards */
     EngineCounters(int shards) {
@@ -138,5 +138,32 @@ public final class EngineCounters {
         // Answers first: a tap between the two sums then counts as unanswered.
         long answered = tapsAnswered.sum() + tapsFailed.sum();
         return tapsTaken.sum() <= answered;
+    }
+
+    /** Measures the write path. Called by writers and the sync stage, so it must not block. */
+    public interface StepObserver {
+        /** Measures nothing. */
+        StepObserver NONE = new StepObserver() {
+            @Override
+            public void committed(long nanos, int taps) {}
+
+            @Override
+            public void synced(long nanos) {}
+        };
+
+        /**
+         * A writer committed a step to the store.
+         *
+         * @param nanos the duration
+         * @param taps the number of taps in the step, 0 or more
+         */
+        void committed(long nanos, int taps);
+
+        /**
+         * The sync stage made commits durable.
+         *
+         * @param nanos the duration
+         */
+        void synced(long nanos);
     }
 }

@@ -2,7 +2,7 @@ package dev.likewise.node.engine;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.replication.replica.ShardView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

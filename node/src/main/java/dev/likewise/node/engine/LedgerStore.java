@@ -1,7 +1,7 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.Receipt;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardReader;

@@ -1,8 +1,8 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.Receipt;
-import dev.likewise.node.api.ReceiptKey;
 import dev.likewise.node.api.Receipts;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.store.StoreException;
 import java.util.List;
 import java.util.Optional;

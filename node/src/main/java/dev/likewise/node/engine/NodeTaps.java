@@ -1,8 +1,8 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.api.Taps.PendingTap;
 import java.util.List;
 import java.util.Optional;
 

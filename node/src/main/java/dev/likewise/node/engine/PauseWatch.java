@@ -1,7 +1,7 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;

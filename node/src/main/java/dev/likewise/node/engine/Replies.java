@@ -1,6 +1,6 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;

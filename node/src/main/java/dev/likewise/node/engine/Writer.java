@@ -1,7 +1,7 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.PendingTap;
-import dev.likewise.node.api.Receipt;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;

@@ -1,7 +1,7 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.EventLog;
-import dev.likewise.node.config.ListenException;
+import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;

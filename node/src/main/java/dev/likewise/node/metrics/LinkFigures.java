@@ -3,7 +3,7 @@ package dev.likewise.node.metrics;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.replica.ShardView;
 import java.util.Collection;
 import java.util.List;

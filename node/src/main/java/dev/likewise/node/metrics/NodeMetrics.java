@@ -1,8 +1,8 @@
 package dev.likewise.node.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.http.Observed.Scraper;
-import dev.likewise.node.engine.TurnObserver;
 import dev.likewise.node.http.server.RequestObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -83,7 +83,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
     }
 
     /** To be told how long turns take. */
-    public TurnObserver turns() {
+    public StepObserver turns() {
         return turns;
     }
 

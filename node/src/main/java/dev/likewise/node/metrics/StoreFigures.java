@@ -1,7 +1,7 @@
 package dev.likewise.node.metrics;
 
 import dev.likewise.node.store.RocksNodeStore;
-import dev.likewise.node.store.StoreLoad;
+import dev.likewise.node.store.RocksNodeStore.StoreLoad;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileStore;

@@ -1,6 +1,6 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.engine.TurnObserver;
+import dev.likewise.node.engine.EngineCounters.StepObserver;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /** How long commits and syncs take, and how many taps share a commit. Safe for all threads. */
-final class TurnTimers implements TurnObserver {
+final class TurnTimers implements StepObserver {
     private static final double[] TAPS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000};
 
     private final Timer commits;

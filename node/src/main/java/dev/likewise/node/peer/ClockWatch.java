@@ -1,6 +1,6 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;

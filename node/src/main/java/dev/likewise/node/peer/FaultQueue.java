@@ -1,6 +1,6 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.EventExecutor;

@@ -1,6 +1,6 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.api.LinkFault;
-import dev.likewise.node.api.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault.Direction;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements;
-import dev.likewise.node.config.ListenException;
+import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.security.CertificateTerm;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;

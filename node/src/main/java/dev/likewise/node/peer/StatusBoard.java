@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.peer.TrafficTotals.Traffic;
 import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.replica.ShardView;

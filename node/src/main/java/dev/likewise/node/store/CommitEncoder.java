@@ -6,7 +6,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.Receipt;
+import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.MemberRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;

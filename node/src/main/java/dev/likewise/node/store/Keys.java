@@ -3,7 +3,7 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.Tombstone;
 import java.nio.ByteBuffer;

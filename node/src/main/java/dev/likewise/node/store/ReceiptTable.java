@@ -1,8 +1,8 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Receipt;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;

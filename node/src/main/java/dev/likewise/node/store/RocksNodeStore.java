@@ -4,8 +4,8 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.node.api.Receipt;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.engine.LedgerStore;
 import dev.likewise.replication.store.Commit;
@@ -371,5 +371,35 @@ public final class RocksNodeStore implements LedgerStore {
     @Override
     public void close() {
         database.close(writes.health() == StoreHealth.WRITABLE);
+    }
+
+    /**
+     * How much a store holds and has to do, as RocksDB estimates it.
+     *
+     * @param logBytes what all log records take on disk and in memory; trimmed ones count until they are compacted
+     * @param memtableBytes what was written and is not in table files yet
+     * @param blockCacheBytes what the block cache holds
+     * @param pendingCompactionBytes what compaction has to rewrite
+     * @param runningCompactions how many are under way
+     * @param runningFlushes how many are under way
+     * @param writeStopped whether no writes are taken until compaction has caught up
+     * @param families by the name of each column family
+     */
+    public record StoreLoad(
+            long logBytes,
+            long memtableBytes,
+            long blockCacheBytes,
+            long pendingCompactionBytes,
+            long runningCompactions,
+            long runningFlushes,
+            boolean writeStopped,
+            SortedMap<String, FamilyLoad> families) {
+        /**
+         * One column family.
+         *
+         * @param tableBytes what its table files in use take
+         * @param rows about how many it has
+         */
+        public record FamilyLoad(long tableBytes, long rows) {}
     }
 }

@@ -9,13 +9,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
-import dev.likewise.node.StartException;
+import dev.likewise.node.Node.StartException;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Restore.Restored;
 import dev.likewise.node.disk.SetAside.Retaken;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;

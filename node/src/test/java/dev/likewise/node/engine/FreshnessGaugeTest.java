@@ -7,7 +7,7 @@ import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.replication.replica.ShardView;
 import java.time.Instant;
 import java.util.Map;

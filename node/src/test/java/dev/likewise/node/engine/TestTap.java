@@ -1,9 +1,9 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import dev.likewise.crdt.Member;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups.BackupException;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

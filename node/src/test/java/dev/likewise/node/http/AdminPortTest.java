@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.api.Faults.DiskFault;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Taps;
 import java.net.http.HttpResponse;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.Taps.PendingTap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

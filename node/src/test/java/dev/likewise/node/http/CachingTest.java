@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.PnCounter;
-import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.NodeView.Freshness;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;

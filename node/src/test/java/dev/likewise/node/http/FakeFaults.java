@@ -2,7 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

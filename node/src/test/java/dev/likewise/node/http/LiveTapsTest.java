@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.node.api.PendingTap;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.limit.Rate;
 import dev.likewise.node.http.limit.RateSettings;

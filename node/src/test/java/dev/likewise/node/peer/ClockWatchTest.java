@@ -2,7 +2,7 @@ package dev.likewise.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.peer.ClockWatch.Judgement;
 import dev.likewise.node.peer.ClockWatch.Verdict;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.likewise.node.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.api.LinkFault;
-import dev.likewise.node.api.LinkFault.Direction;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault.Direction;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent.Kind;
 import io.netty.util.LeakPresenceDetector;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent.Kind;
 import dev.likewise.replication.replica.Input;

@@ -7,7 +7,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;

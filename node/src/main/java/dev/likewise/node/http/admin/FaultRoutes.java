@@ -2,7 +2,7 @@ package dev.likewise.node.http.admin;
 
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.Faults.DiskFault;
-import dev.likewise.node.api.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;

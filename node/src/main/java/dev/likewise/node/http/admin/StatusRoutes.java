@@ -1,11 +1,11 @@
 package dev.likewise.node.http.admin;
 
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.Freshness;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.MemberStatus;
 import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ReadPool;

@@ -2,11 +2,11 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.api.PendingTap;
-import dev.likewise.node.api.Receipt;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.Json;

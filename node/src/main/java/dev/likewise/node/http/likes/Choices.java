@@ -1,8 +1,8 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.node.api.PendingTap;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Responses;

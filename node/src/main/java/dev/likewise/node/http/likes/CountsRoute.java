@@ -1,6 +1,6 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;

@@ -1,7 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.node.api.Freshness;
+import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.http.server.JsonBytes;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.likes.TapService.Reply;
 import dev.likewise.node.http.server.ProblemException;

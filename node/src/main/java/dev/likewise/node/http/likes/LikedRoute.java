@@ -2,7 +2,7 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.api.SessionOverlay;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;

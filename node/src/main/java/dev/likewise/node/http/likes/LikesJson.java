@@ -1,7 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.api.SessionOverlay;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.api.SessionOverlay;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;

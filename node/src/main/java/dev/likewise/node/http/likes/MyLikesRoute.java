@@ -3,7 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.api.SessionOverlay;
+import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;

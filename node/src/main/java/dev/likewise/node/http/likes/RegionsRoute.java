@@ -3,7 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.PeerStatus;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;

@@ -1,7 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.ReceiptKey;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.JsonFields;

@@ -13,7 +13,6 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.audit.AuditedNode;
 import dev.likewise.node.audit.Auditor;
-import dev.likewise.node.audit.PeerVectors;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.DataHome;
 import dev.likewise.node.disk.DataWatch;
@@ -78,7 +77,6 @@ final class NodeInstance implements AutoCloseable {
     private final SystemClock clock = new SystemClock();
     private final Engine engine;
     private final PeerLinks links;
-    private final PeerVectors vectors = new PeerVectors();
     private final Auditor auditor;
     private final TapRecovery tapRecovery;
     private final StoreBackups backups;
@@ -132,8 +130,7 @@ final class NodeInstance implements AutoCloseable {
         engine.whenForked(links::retireForked);
         auditor = new Auditor(
                 config.settings().audit(),
-                new AuditedNode(self, config.placement(), engine::store, engine::members, engine::deliver),
-                vectors,
+                new AuditedNode(self, config.placement(), engine::store, engine::members, shard -> engine.views().get(shard).peers(), engine::deliver),
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SplittableRandom());
@@ -386,7 +383,6 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public void deliver(int shard, Input input) {
-            vectors.overhear(shard, input);
             engine.deliver(shard, input);
         }
 

@@ -36,21 +36,14 @@ final class AuditRun {
     private final RowCheck rows;
 
     /** @param before what audits before could not decide */
-    AuditRun(
-            AuditedNode node,
-            PeerVectors peers,
-            Scope scope,
-            AuditBook book,
-            Pacer pacer,
-            LongSupplier nanos,
-            StandingStill before) {
+    AuditRun(AuditedNode node, Scope scope, AuditBook book, Pacer pacer, LongSupplier nanos, StandingStill before) {
         this.node = node;
         this.scope = scope;
         this.book = book;
         this.pacer = pacer;
         this.nanos = nanos;
         this.repair = book.request().repair();
-        this.rest = new Quiescence(node, peers);
+        this.rest = new Quiescence(node);
         this.before = before;
         this.unrepaired = new Unrepaired(node.placement().shards());
         this.measuring = new Measuring(node, pacer);
@@ -138,7 +131,8 @@ final class AuditRun {
             pacer.pause(SETTLE_PAUSE_MILLIS);
             for (Suspect suspect : open) {
                 Measured last = suspect.measured();
-                VersionVector now = node.store().get().shard(suspect.shard).state().applied();
+                VersionVector now =
+                        node.store().get().shard(suspect.shard).state().applied();
                 if (!last.quiet() || !now.equals(last.state().applied())) {
                     suspect.measureAgain(measuring.measure(suspect.shard, suspect.subject));
                 }

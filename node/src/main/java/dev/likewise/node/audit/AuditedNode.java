@@ -4,7 +4,10 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.NodeStore;
+import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -14,6 +17,7 @@ import java.util.function.Supplier;
  * @param placement the shards of all keys
  * @param store the current store; after a disk failure another store replaces it and the old one is closed
  * @param members all replicas that the node knows
+ * @param peers for a shard, what each peer has applied
  * @param repairs takes repairs for the replica of a shard
  */
 public record AuditedNode(
@@ -21,6 +25,7 @@ public record AuditedNode(
         ShardPlacement placement,
         Supplier<NodeStore> store,
         Supplier<MemberTable> members,
+        IntFunction<Map<ReplicaId, PeerProgress>> peers,
         Repairs repairs) {
 
     /** Takes repairs. */

@@ -33,7 +33,6 @@ public final class Auditor implements Audits, AutoCloseable {
 
     private final AuditSettings settings;
     private final AuditedNode node;
-    private final PeerVectors peers;
     private final Clock clock;
     private final LongSupplier nanos;
     private final DriftLedger ledger;
@@ -55,21 +54,13 @@ public final class Auditor implements Audits, AutoCloseable {
     /**
      * An auditor that does nothing yet.
      *
-     * @param peers fed with what links deliver
      * @param clock for the times in reports
      * @param nanos a clock that only goes on, for the pace
      * @param random spreads the background audits of several nodes
      */
-    public Auditor(
-            AuditSettings settings,
-            AuditedNode node,
-            PeerVectors peers,
-            Clock clock,
-            LongSupplier nanos,
-            RandomGenerator random) {
+    public Auditor(AuditSettings settings, AuditedNode node, Clock clock, LongSupplier nanos, RandomGenerator random) {
         this.settings = settings;
         this.node = node;
-        this.peers = peers;
         this.clock = clock;
         this.nanos = nanos;
         this.ledger = new DriftLedger(node.placement().shards());
@@ -164,7 +155,7 @@ public final class Auditor implements Audits, AutoCloseable {
     private void audit(Job job) {
         try {
             Pacer pacer = new Pacer(settings.rowsPerSecond(), nanos, job.halt, job.book::rows);
-            AuditRun run = new AuditRun(node, peers, job.scope, job.book, pacer, nanos, standing());
+            AuditRun run = new AuditRun(node, job.scope, job.book, pacer, nanos, standing());
             enter(job, run.run());
             end(job, State.DONE, "");
         } catch (HaltedException e) {

@@ -2,8 +2,9 @@ package dev.likewise.node.audit;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.ShardState;
-import java.util.List;
+import java.util.Map;
 
 /**
  * Whether a shard was at rest in a moment: only then must its columns add up to its members.
@@ -15,11 +16,9 @@ import java.util.List;
  */
 final class Quiescence {
     private final AuditedNode node;
-    private final PeerVectors peers;
 
-    Quiescence(AuditedNode node, PeerVectors peers) {
+    Quiescence(AuditedNode node) {
         this.node = node;
-        this.peers = peers;
     }
 
     /** Whether it is known, by now, that the shard was at rest in a moment of this state. */
@@ -27,9 +26,12 @@ final class Quiescence {
         MemberTable members = node.members().get();
         // What a retired replica counted is exact once it is derived from the registers.
         boolean derived = moment.derived().containsAll(members.retired());
-        List<ReplicaId> others = members.active().stream()
-                .filter(member -> !member.equals(node.self()))
-                .toList();
-        return derived && peers.allSaid(shard, others, moment.applied());
+        Map<ReplicaId, PeerProgress> peers = node.peers().apply(shard);
+        // Only reports count: a peer acknowledges a record before it sends the correction that the record has caused.
+        return derived
+                && members.active().stream()
+                        .filter(member -> !member.equals(node.self()))
+                        .map(peers::get)
+                        .allMatch(peer -> peer != null && peer.reported().equals(moment.applied()));
     }
 }

@@ -40,7 +40,6 @@ final class LinkTable implements LinkDriver {
     private int accepted;
     private Set<String> cutNodes = Set.of();
     private final TrafficTotals totals = new TrafficTotals();
-    private final PeerPositions positions;
     private Optional<GossipTls> tls = Optional.empty();
     private Gossip gossip;
     private long closeMillis;
@@ -52,14 +51,12 @@ final class LinkTable implements LinkDriver {
             Supplier<Now> clock,
             Dialer dialer,
             LinkFaults faults,
-            PeerPositions positions,
             ShardInbox inbox) {
         this.settings = settings;
         this.loop = loop;
         this.clock = clock;
         this.dialer = dialer;
         this.faults = faults;
-        this.positions = positions;
         this.inbox = inbox;
         this.closeMillis = settings.closeMillis();
         this.random = new SplittableRandom(settings.faultSeed());
@@ -128,7 +125,6 @@ final class LinkTable implements LinkDriver {
 
     @Override
     public void deliver(int shard, Input input) {
-        positions.overhear(shard, input);
         inbox.deliver(shard, input);
     }
 
@@ -268,10 +264,6 @@ final class LinkTable implements LinkDriver {
 
     Connection get(long link) {
         return links.get(link);
-    }
-
-    PeerPositions positions() {
-        return positions;
     }
 
     TrafficTotals totals() {

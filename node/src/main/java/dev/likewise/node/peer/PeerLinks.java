@@ -85,7 +85,7 @@ public final class PeerLinks implements Retirements {
         this.faults = new LinkFaults(directory, () -> clock.get().ticks(), this::faultsChanged);
         this.dialer = new Dialer(
                 loop, Sockets.client(group, settings), settings.bind().getAddress());
-        this.table = new LinkTable(settings, loop, clock, dialer, faults, new PeerPositions(node.self()), inbox);
+        this.table = new LinkTable(settings, loop, clock, dialer, faults, inbox);
         this.board = new StatusBoard(node, table);
         this.clockWatch = new ClockWatch(settings.maxClockDriftMicros());
         this.inbox = inbox;

@@ -5,8 +5,10 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.peer.TrafficTotals.Traffic;
 import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns what the protocol knows of links into what operators see. On the gossip event loop. */
 final class StatusBoard {
@@ -24,31 +26,34 @@ final class StatusBoard {
     /** The links as they are now, and how far the peers are behind this node's own log. */
     List<PeerStatus> map(List<LinkStatus> links, long nowTicks) {
         List<ShardView> views = node.views().get();
-        long[] own = new long[views.size()];
-        for (int shard = 0; shard < own.length; shard++) {
-            own[shard] = views.get(shard).applied().seq(node.self());
+        for (int shard = 0; shard < views.size(); shard++) {
             if (shard == histories.size()) {
                 histories.add(new LagHistory());
             }
-            histories.get(shard).add(own[shard], nowTicks);
+            histories.get(shard).add(views.get(shard).applied().seq(node.self()), nowTicks);
         }
-        return links.stream().map(link -> map(link, own, nowTicks)).toList();
+        return links.stream().map(link -> map(link, views, nowTicks)).toList();
     }
 
-    private PeerStatus map(LinkStatus link, long[] own, long nowTicks) {
+    private PeerStatus map(LinkStatus link, List<ShardView> views, long nowTicks) {
+        // A peer that was never met goes by its address, which has no slash.
+        Optional<ReplicaId> peer =
+                Optional.of(link.peer()).filter(name -> name.contains("/")).map(ReplicaId::parse);
         long records = 0;
         long ageMillis = 0;
-        for (int shard = 0; shard < own.length; shard++) {
-            long has = table.positions().get(link.peer(), shard);
-            if (has < own[shard]) {
-                records += own[shard] - has;
+        for (int shard = 0; shard < views.size(); shard++) {
+            ShardView view = views.get(shard);
+            long own = view.applied().seq(node.self());
+            long has = peer.map(view.peers()::get).map(PeerProgress::ackedSeq).orElse(0L);
+            if (has < own) {
+                records += own - has;
                 ageMillis = Math.max(ageMillis, histories.get(shard).ageOfAfter(has, nowTicks));
             }
         }
-        Traffic traffic = traffic(link);
+        Traffic traffic = traffic(link, peer);
         return new PeerStatus(
                 link.peer(),
-                isReplica(link.peer()) ? ReplicaId.parse(link.peer()).region() : "",
+                peer.map(ReplicaId::region).orElse(""),
                 link.address(),
                 state(link),
                 link.reason(),
@@ -63,12 +68,13 @@ final class StatusBoard {
                 traffic.edgesOut());
     }
 
-    private Traffic traffic(LinkStatus link) {
+    private Traffic traffic(LinkStatus link, Optional<ReplicaId> peer) {
         Connection connection = table.get(link.link());
         Traffic now = connection == null ? Traffic.NONE : Traffic.of(connection);
-        return isReplica(link.peer())
-                ? now.plus(table.totals().of(Directory.nodeOf(ReplicaId.parse(link.peer()))))
-                : now;
+        return peer.map(Directory::nodeOf)
+                .map(table.totals()::of)
+                .map(now::plus)
+                .orElse(now);
     }
 
     /** The protocol says in the reason whether it was refused, on either side. */
@@ -77,10 +83,5 @@ final class StatusBoard {
             return "up";
         }
         return link.reason().startsWith("refused") ? "refused" : "down";
-    }
-
-    /** An address has no slash. */
-    private static boolean isReplica(String peer) {
-        return peer.indexOf('/') >= 0;
     }
 }

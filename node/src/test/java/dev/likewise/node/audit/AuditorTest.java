@@ -37,14 +37,12 @@ class AuditorTest {
     private static final RegisterKey KEY = RegisterKey.like("p1", "u0");
 
     private final FakeAuditedNode node = new FakeAuditedNode();
-    private final PeerVectors peers = new PeerVectors();
     private Auditor auditor;
 
     private Auditor auditor(long rowsPerSecond, long everyMillis) {
         auditor = new Auditor(
                 new AuditSettings(rowsPerSecond, everyMillis),
                 node.parts(),
-                peers,
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SplittableRandom(7));
@@ -165,7 +163,6 @@ class AuditorTest {
         auditor = new Auditor(
                 new AuditSettings(1_000_000, 0),
                 node.parts(),
-                peers,
                 Clock.systemUTC(),
                 new HurriedClock(),
                 new SplittableRandom(7));
@@ -200,8 +197,7 @@ class AuditorTest {
 
         int shard = node.placement().shardOf(KEY);
         VersionVector applied = node.store.shard(shard).state().applied();
-        peers.overhear(
-                shard, new Input.Report(OTHER, new PeerView(applied, VersionVector.EMPTY, HybridTimestamp.ZERO)));
+        node.step(shard, new Input.Report(OTHER, new PeerView(applied, VersionVector.EMPTY, HybridTimestamp.ZERO)));
         AuditReport known = done(ALL);
         assertThat(known.drift())
                 .extracting(AuditFinding::kind)

@@ -13,9 +13,11 @@ import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Replica;
 import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.CommitDraft;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Replicas proper on a store in memory; whatever is delivered is stepped at once. */
@@ -51,7 +53,7 @@ final class FakeAuditedNode {
         step(placement().shardOf(key), new Input.Tap(key, true, HybridTimestamp.ZERO, 0));
     }
 
-    private synchronized void step(int shard, Input input) {
+    synchronized void step(int shard, Input input) {
         ticks++;
         Outcome outcome = replicas.get(shard).step(new Now(START_MICROS + 1_000 * ticks, ticks), List.of(input));
         outcome.commit().ifPresent(commit -> store.commit(List.of(commit)));
@@ -67,7 +69,11 @@ final class FakeAuditedNode {
     }
 
     AuditedNode parts() {
-        return new AuditedNode(SELF, placement(), () -> store, () -> members, this::deliver);
+        return new AuditedNode(SELF, placement(), () -> store, () -> members, this::peers, this::deliver);
+    }
+
+    private synchronized Map<ReplicaId, PeerProgress> peers(int shard) {
+        return replicas.get(shard).view().peers();
     }
 
     private void deliver(int shard, Input repair) {

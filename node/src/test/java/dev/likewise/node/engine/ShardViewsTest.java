@@ -59,6 +59,7 @@ class ShardViewsTest {
                 pending,
                 TombstoneGauges.NONE,
                 VersionVector.EMPTY,
-                ForkTips.NONE));
+                ForkTips.NONE,
+                Map.of()));
     }
 }

@@ -365,7 +365,8 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
                     shard == 2,
                     new TombstoneGauges(2L * shard, shard, 3L * shard),
                     VersionVector.EMPTY,
-                    ForkTips.NONE));
+                    ForkTips.NONE,
+                    Map.of()));
         }
         return views;
     }

@@ -86,6 +86,20 @@ final class Peers {
         return heard;
     }
 
+    /** What each peer has applied. */
+    Map<ReplicaId, ShardView.PeerProgress> progress() {
+        if (peers.isEmpty()) {
+            return Map.of();
+        }
+        Map<ReplicaId, ShardView.PeerProgress> progress = new HashMap<>();
+        for (PeerState peer : peers.values()) {
+            progress.put(
+                    peer.peer,
+                    new ShardView.PeerProgress(peer.ackedSeq(), peer.view().applied()));
+        }
+        return progress;
+    }
+
     void up(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
         peer.up(view, step.now.ticks());

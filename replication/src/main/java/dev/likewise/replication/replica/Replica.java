@@ -144,8 +144,7 @@ public final class Replica implements Stepper {
                 Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
                 purging.gauges(),
-                heard,
-                state.forks());
+                heard, state.forks(), peers.progress());
     }
 
     /** Whether the shard waits for a snapshot or merges one. */

@@ -20,6 +20,7 @@ import java.util.Map;
  * @param tombstones what the last sweep of the purge queue found
  * @param heard ends of other origins' logs that were heard of and are beyond {@code applied}
  * @param forks what is here of logs that have forked
+ * @param peers what each peer has applied, also while it is away; a peer is missing until its first link
  */
 public record ShardView(
         int shard,
@@ -32,7 +33,8 @@ public record ShardView(
         boolean pending,
         TombstoneGauges tombstones,
         VersionVector heard,
-        ForkTips forks) {
+        ForkTips forks,
+        Map<ReplicaId, PeerProgress> peers) {
     /** A shard that waits for nothing, has seen no tombstones and heard of nothing that it does not have. */
     public ShardView(
             int shard,
@@ -53,12 +55,22 @@ public record ShardView(
                 false,
                 TombstoneGauges.NONE,
                 VersionVector.EMPTY,
-                ForkTips.NONE);
+                ForkTips.NONE,
+                Map.of());
     }
 
     public ShardView {
         heardUntil = Map.copyOf(heardUntil);
+        peers = Map.copyOf(peers);
     }
+
+    /**
+     * What one peer has applied of this shard.
+     *
+     * @param ackedSeq the number of the last own record that the peer has, by its acknowledgements and reports
+     * @param reported the applied vector of its last report. An acknowledgement is newer, but names only some origins.
+     */
+    public record PeerProgress(long ackedSeq, VersionVector reported) {}
 
     /**
      * Tombstones of one shard, as the last whole sweep of the purge queue found them.

@@ -138,7 +138,8 @@ enum Mutation {
                             view.pending(),
                             view.tombstones(),
                             view.heard(),
-                            view.forks()),
+                            view.forks(),
+                            view.peers()),
                     outcome.faults(),
                     outcome.tally(),
                     outcome.unfinished());

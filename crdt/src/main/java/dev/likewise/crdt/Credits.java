@@ -123,7 +123,7 @@ public final class Credits {
         }
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.count(replicas.length);
         for (int i = 0; i < replicas.length; i++) {
             out.replica(replicas[i]);
@@ -131,7 +131,7 @@ public final class Credits {
         }
     }
 
-    static Credits readFrom(CanonicalInput in) {
+    static Credits readFrom(Canonical.Input in) {
         int n = in.count();
         ReplicaId[] ids = new ReplicaId[n];
         int[] values = new int[n];

@@ -41,19 +41,19 @@ public record Member(long addressVersion, List<String> gossip, List<String> http
         return a.retired || b.retired ? younger.asRetired() : younger;
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.unsigned(addressVersion);
         writeTexts(out, gossip);
         writeTexts(out, http);
         out.unsigned(retired ? 1 : 0);
     }
 
-    private static void writeTexts(CanonicalOutput out, List<String> texts) {
+    private static void writeTexts(Canonical.Output out, List<String> texts) {
         out.count(texts.size());
         texts.forEach(out::text);
     }
 
-    static Member readFrom(CanonicalInput in) {
+    static Member readFrom(Canonical.Input in) {
         long version = in.unsigned();
         List<String> gossip = in.texts();
         List<String> http = in.texts();

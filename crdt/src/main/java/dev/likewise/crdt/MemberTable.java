@@ -71,7 +71,7 @@ public final class MemberTable {
         return Collections.unmodifiableNavigableMap(members);
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.count(members.size());
         members.forEach((id, member) -> {
             out.replica(id);
@@ -79,7 +79,7 @@ public final class MemberTable {
         });
     }
 
-    static MemberTable readFrom(CanonicalInput in) {
+    static MemberTable readFrom(Canonical.Input in) {
         NavigableMap<ReplicaId, Member> read = new TreeMap<>();
         int n = in.count();
         for (int i = 0; i < n; i++) {

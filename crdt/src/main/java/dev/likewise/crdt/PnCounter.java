@@ -50,12 +50,12 @@ public record PnCounter(long positive, long negative) {
         return positive >= other.positive && negative >= other.negative;
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.unsigned(positive);
         out.unsigned(negative);
     }
 
-    static PnCounter readFrom(CanonicalInput in) {
+    static PnCounter readFrom(Canonical.Input in) {
         return new PnCounter(in.unsigned(), in.unsigned());
     }
 }

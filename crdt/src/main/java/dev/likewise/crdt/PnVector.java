@@ -126,7 +126,7 @@ public final class PnVector {
         return Collections.unmodifiableNavigableMap(map);
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.count(replicas.length);
         forEach((replica, column) -> {
             out.replica(replica);
@@ -134,7 +134,7 @@ public final class PnVector {
         });
     }
 
-    static PnVector readFrom(CanonicalInput in) {
+    static PnVector readFrom(Canonical.Input in) {
         int n = in.count();
         ReplicaId[] ids = new ReplicaId[n];
         PnCounter[] values = new PnCounter[n];

@@ -49,13 +49,13 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
         return !present && !isNever();
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.stamp(stamp);
         out.unsigned(present ? 1 : 0);
         credits.writeTo(out);
     }
 
-    static Register readFrom(CanonicalInput in) {
+    static Register readFrom(Canonical.Input in) {
         Stamp stamp = in.stamp();
         long flag = in.unsigned();
         in.require(flag <= 1, "a flag that is neither 0 nor 1");

@@ -18,13 +18,13 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
         return bySubject != 0 ? bySubject : Ids.UTF8_ORDER.compare(member, other.member);
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.unsigned(subject.relation());
         out.text(subject.id());
         out.text(member);
     }
 
-    static RegisterKey readFrom(CanonicalInput in) {
+    static RegisterKey readFrom(Canonical.Input in) {
         long relation = in.unsigned();
         in.require(relation >= 1 && relation <= Relation.MAX, "a relation out of range");
         String subject = Ids.check("subject", in.text());

@@ -78,7 +78,7 @@ public final class VersionVector {
         return Collections.unmodifiableNavigableMap(positions);
     }
 
-    void writeTo(CanonicalOutput out) {
+    void writeTo(Canonical.Output out) {
         out.count(positions.size());
         positions.forEach((origin, position) -> {
             out.replica(origin);
@@ -87,7 +87,7 @@ public final class VersionVector {
         });
     }
 
-    static VersionVector readFrom(CanonicalInput in) {
+    static VersionVector readFrom(Canonical.Input in) {
         NavigableMap<ReplicaId, LogPosition> read = new TreeMap<>();
         int n = in.count();
         for (int i = 0; i < n; i++) {

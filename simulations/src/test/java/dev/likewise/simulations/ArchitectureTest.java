@@ -58,6 +58,14 @@ class ArchitectureTest {
             .resideInAPackage("dev.likewise.simulations..");
 
     @ArchTest
+    static final ArchRule ONLY_THE_SIMULATOR_USES_THE_STORE_IN_MEMORY = noClasses()
+            .that()
+            .resideOutsideOfPackages("dev.likewise.replication.memory..", "dev.likewise.simulations..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.likewise.replication.memory..");
+
+    @ArchTest
     static final ArchRule ONLY_THE_STORE_NAMES_ROCKSDB = noClasses()
             .that()
             .resideOutsideOfPackage("dev.likewise.node.store..")

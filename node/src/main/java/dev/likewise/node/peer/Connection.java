@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.replication.proto.Frame;
-import dev.likewise.replication.wire.RecordRegisters;
+import dev.likewise.replication.wire.RecordScan;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -134,7 +134,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private static int registers(Frame frame) {
-        return frame.hasRecords() ? RecordRegisters.count(frame.getRecords()) : 0;
+        return frame.hasRecords() ? RecordScan.countRegisters(frame.getRecords()) : 0;
     }
 
     void flush() {

@@ -1,7 +1,12 @@
 package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * One move of the replica's own credit for one like.
@@ -31,4 +36,31 @@ public record FeedEvent(Place place, Type type, RegisterKey key, int delta, Stam
      * @param row which of the record's taps and then corrections, from 0, those that are no events counted too
      */
     public record Place(int shard, long seq, int row) {}
+
+    /** The events of a record of a shard, in order; perhaps none. */
+    public static List<FeedEvent> allOf(int shard, StoredRecord stored, DecodedRecord record) {
+        List<FeedEvent> events = new ArrayList<>();
+        int row = 0;
+        for (DecodedRecord.Tap tap : record.taps()) {
+            Place place = new Place(shard, stored.seq(), row++);
+            if (tap.changed() && isLike(tap.key())) {
+                boolean liked = tap.register().present();
+                Type type = liked ? Type.LIKE_CREATED : Type.LIKE_REMOVED;
+                events.add(new FeedEvent(
+                        place, type, tap.key(), liked ? 1 : -1, tap.register().stamp()));
+            }
+        }
+        Stamp sealed = new Stamp(record.committedAt(), stored.origin());
+        for (DecodedRecord.Correction correction : record.corrections()) {
+            Place place = new Place(shard, stored.seq(), row++);
+            if (isLike(correction.key())) {
+                events.add(new FeedEvent(place, Type.COUNT_CORRECTED, correction.key(), correction.delta(), sealed));
+            }
+        }
+        return events;
+    }
+
+    private static boolean isLike(RegisterKey key) {
+        return key.subject().relation() == Relation.LIKE;
+    }
 }

@@ -5,8 +5,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRecord;
-import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.replication.wire.RecordReader;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -212,7 +212,7 @@ public final class FeedReader {
         }
 
         List<FeedEvent> events() {
-            return RecordEvents.of(shard, at, decoded);
+            return FeedEvent.allOf(shard, at, decoded);
         }
     }
 

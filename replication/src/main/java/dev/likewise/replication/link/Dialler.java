@@ -65,11 +65,11 @@ final class Dialler {
         this.maxMillis = settings.redialMaxMillis();
         this.jitter = jitter;
         this.configured = settings.peers();
-        also(Set.of());
+        setMemberAddresses(Set.of());
     }
 
     /** Beside the configured addresses, dials these and no others; those where members no longer are, are forgotten. */
-    void also(Set<String> addresses) {
+    void setMemberAddresses(Set<String> addresses) {
         configured.forEach(address -> targets.computeIfAbsent(address, Target::new));
         addresses.forEach(address -> targets.computeIfAbsent(address, Target::new));
         targets.values()
@@ -106,7 +106,7 @@ final class Dialler {
     }
 
     /** A link that was dialled stands. */
-    void stands(long link) {
+    void succeeded(long link) {
         of(link).ifPresent(target -> target.failures = 0);
     }
 
@@ -115,7 +115,7 @@ final class Dialler {
      *
      * @return the address, if it was dialled
      */
-    Optional<String> isSelf(long link) {
+    Optional<String> markSelf(long link) {
         Optional<Target> dialled = of(link);
         dialled.ifPresent(target -> target.self = true);
         return dialled.map(target -> target.address);
@@ -143,7 +143,7 @@ final class Dialler {
     }
 
     /** All pauses are over. */
-    void now() {
+    void resetPauses() {
         targets.values().forEach(target -> {
             target.failures = 0;
             target.nextTicks = Long.MIN_VALUE;

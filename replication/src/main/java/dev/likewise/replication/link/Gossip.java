@@ -5,6 +5,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.link.Links.Link;
+import dev.likewise.replication.link.Reports.Knowledge;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
@@ -31,6 +32,7 @@ import java.util.random.RandomGenerator;
  * to refuse ({@link Handshake}).
  */
 public final class Gossip {
+    private static final int REASON_CHARS_MAX = 300;
     private final GossipSettings settings;
     private final ReplicaId self;
     private final Supplier<List<ShardView>> views;
@@ -112,7 +114,7 @@ public final class Gossip {
             refuse(now, open.get(), Refusal.Code.GARBLED, String.valueOf(malformed.getMessage()));
         }
         // Not before: whoever never comes to a proper Hello must not keep the link open by talking.
-        if (links.stands(open.get())) {
+        if (links.isUp(open.get())) {
             open.get().heardSomething(now.ticks());
         }
     }
@@ -122,7 +124,7 @@ public final class Gossip {
             hello(now, link, frame.getHello());
         } else if (frame.hasRefusal()) {
             refused(now, link, frame.getRefusal());
-        } else if (links.stands(link)) {
+        } else if (links.isUp(link)) {
             routeEstablished(now, link, frame);
         }
         // Anything else before Hello, or on a link that has lost to another, is late: it will come again.
@@ -182,8 +184,8 @@ public final class Gossip {
         }
         members.table().get(peer).gossip().forEach(unmet::remove);
         links.to(peer).ifPresent(older -> drop(now, older, "replaced by a newer one"));
-        links.stand(link);
-        dialler.stands(link.id);
+        links.markUp(link);
+        dialler.succeeded(link.id);
         for (int shard = 0; shard < settings.placement().shards(); shard++) {
             driver.deliver(shard, new Input.PeerUp(peer, link.heard.view(shard)));
         }
@@ -194,7 +196,7 @@ public final class Gossip {
         MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         List<Integer> shards = link.take(now, report);
         takeMembers(now, merged);
-        if (!links.stands(link)) {
+        if (!links.isUp(link)) {
             return;
         }
         for (int shard : shards) {
@@ -214,9 +216,9 @@ public final class Gossip {
     }
 
     private void refuse(Now now, Link link, Refusal.Code code, String detail) {
-        String reason = Sentence.of(detail);
+        String reason = oneLine(detail);
         if (code == Refusal.Code.SELF) {
-            dialler.isSelf(link.id).ifPresent(unmet::remove);
+            dialler.markSelf(link.id).ifPresent(unmet::remove);
         }
         if (code != Refusal.Code.DUPLICATE && code != Refusal.Code.SELF) {
             driver.note(new LinkEvent(LinkEvent.Kind.REFUSED, name(link), reason));
@@ -227,13 +229,13 @@ public final class Gossip {
     }
 
     private void refused(Now now, Link link, Refusal refusal) {
-        String reason = Sentence.of(refusal.getReason());
+        String reason = oneLine(refusal.getReason());
         if (refusal.getCode() == Refusal.Code.RETIRED) {
             // Nobody tells it a member table any more, so this is how a retired replica hears of it.
             retire(now, self);
         }
         if (refusal.getCode() == Refusal.Code.SELF) {
-            dialler.isSelf(link.id).ifPresent(unmet::remove);
+            dialler.markSelf(link.id).ifPresent(unmet::remove);
         } else if (refusal.getCode() != Refusal.Code.DUPLICATE) {
             driver.note(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, name(link), reason));
         }
@@ -285,7 +287,7 @@ public final class Gossip {
         for (Link link : List.copyOf(links.open())) {
             if (now.ticks() - link.lastHeardTicks() >= settings.linkTimeoutMillis()) {
                 drop(now, link, "nothing heard for " + settings.linkTimeoutMillis() + " ms");
-            } else if (links.stands(link) && link.isReportDue(now, settings.heartbeatMillis())) {
+            } else if (links.isUp(link) && link.isReportDue(now, settings.heartbeatMillis())) {
                 driver.write(link.id, link.heartbeat(now, knowledge()));
             }
         }
@@ -315,7 +317,7 @@ public final class Gossip {
             // Everybody would refuse it, again and again.
             return;
         }
-        dialler.also(members.dialable());
+        dialler.setMemberAddresses(members.dialable());
         for (Dialler.Target target : dialler.due(now.ticks(), links.peers())) {
             if (!isConnected(target.address)) {
                 long link = nextLinkId();
@@ -338,7 +340,7 @@ public final class Gossip {
 
     /** Forgets the pauses of all addresses: something has changed that makes dialling worth while. */
     public void redialNow(Now now) {
-        dialler.now();
+        dialler.resetPauses();
         tick(now);
     }
 
@@ -375,8 +377,8 @@ public final class Gossip {
             links.to(peer).ifPresent(link -> all.add(up(peer, link)));
         }
         for (Dialler.Target target : dialler.targets()) {
-            boolean standsFor = target.isOneOf(links.peers()) || isConnected(target.address);
-            if (!standsFor && !target.isSelf() && !isOwn(target.address)) {
+            boolean connected = target.isOneOf(links.peers()) || isConnected(target.address);
+            if (!connected && !target.isSelf() && !isOwn(target.address)) {
                 all.add(down(target));
             }
         }
@@ -448,5 +450,18 @@ public final class Gossip {
         public LinkStatus {
             views = List.copyOf(views);
         }
+    }
+
+    /** Cuts a reason to one short line before it is logged, shown or sent, because it may quote a peer. */
+    static String oneLine(String reason) {
+        String cut = reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX) + "…";
+        StringBuilder line = new StringBuilder(cut.length());
+        cut.codePoints().forEach(c -> line.appendCodePoint(isPlain(c) ? c : ' '));
+        return line.toString();
+    }
+
+    private static boolean isPlain(int c) {
+        // Half a character would not survive being encoded.
+        return !Character.isISOControl(c) && Character.getType(c) != Character.SURROGATE;
     }
 }

@@ -1,6 +1,7 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.link.Reports.Knowledge;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Report;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 final class Links {
     private final ReplicaId self;
     private final NavigableMap<Long, Link> open = new TreeMap<>();
-    private final NavigableMap<ReplicaId, Link> standing = new TreeMap<>();
+    private final NavigableMap<ReplicaId, Link> up = new TreeMap<>();
 
     Links(ReplicaId self) {
         this.self = self;
@@ -39,30 +40,30 @@ final class Links {
 
     /** The link that stands to a peer. */
     Optional<Link> to(ReplicaId peer) {
-        return Optional.ofNullable(standing.get(peer));
+        return Optional.ofNullable(up.get(peer));
     }
 
-    boolean stands(Link link) {
-        return link.peer() != null && standing.get(link.peer()) == link;
+    boolean isUp(Link link) {
+        return link.peer() != null && up.get(link.peer()) == link;
     }
 
     /** Whether a newly identified link is the one to stay. */
     boolean wins(Link link) {
-        Link other = standing.get(link.peer());
+        Link other = up.get(link.peer());
         if (other == null || other == link || other.dialled == link.dialled) {
             return true;
         }
         return link.dialled == (self.compareTo(link.peer()) < 0);
     }
 
-    void stand(Link link) {
-        standing.put(link.peer(), link);
+    void markUp(Link link) {
+        up.put(link.peer(), link);
     }
 
     /** Forgets a connection; returns whether it stood. */
     boolean remove(Link link) {
         open.remove(link.id);
-        return link.peer() != null && standing.remove(link.peer(), link);
+        return link.peer() != null && up.remove(link.peer(), link);
     }
 
     Collection<Link> open() {
@@ -71,7 +72,7 @@ final class Links {
 
     /** The peers to which a link stands. */
     Set<ReplicaId> peers() {
-        return standing.keySet();
+        return up.keySet();
     }
 
     /** One connection, from its first byte to its last: who is on the other side, and what was said on it. */
@@ -79,9 +80,9 @@ final class Links {
         final long id;
         final String address;
         final boolean dialled;
-        final ReportReader heard;
+        final Reports.Reader heard;
         final Pings pings = new Pings();
-        private final ReportWriter reports = new ReportWriter();
+        private final Reports.Writer reports = new Reports.Writer();
         private ReplicaId peer;
         private long lastHeardTicks;
         private long lastReportTicks;
@@ -90,7 +91,7 @@ final class Links {
             this.id = id;
             this.address = address;
             this.dialled = dialled;
-            this.heard = new ReportReader(shards);
+            this.heard = new Reports.Reader(shards);
             this.lastHeardTicks = ticks;
         }
 
@@ -147,7 +148,8 @@ final class Links {
          */
         List<Integer> take(Now now, Report report) {
             if (report.getSeenAgeMicros() < 0) {
-                throw new IllegalArgumentException("seen_age_micros: " + report.getSeenAgeMicros() + " (expected: >= 0)");
+                throw new IllegalArgumentException(
+                        "seen_age_micros: " + report.getSeenAgeMicros() + " (expected: >= 0)");
             }
             reports.seen(report.getSeen()).ifPresent(sentAt -> {
                 long roundTrip = 1_000 * (now.ticks() - sentAt) - report.getSeenAgeMicros();

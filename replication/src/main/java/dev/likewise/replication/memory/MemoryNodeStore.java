@@ -1,8 +1,8 @@
 package dev.likewise.replication.memory;
 
 import dev.likewise.crdt.MemberTable;
-import dev.likewise.replication.memory.DerivedRows.TombstoneRow;
 import dev.likewise.replication.memory.ShardImage.Change;
+import dev.likewise.replication.memory.ShardImage.DerivedRows.TombstoneRow;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.NodeStore;
@@ -116,7 +116,7 @@ public final class MemoryNodeStore implements NodeStore {
     }
 
     /** A shard's derived rows: the tombstones by origin and record. A copy. */
-    public NavigableSet<TombstoneRow> tombstoneRows(int shard) {
+    NavigableSet<TombstoneRow> tombstoneRows(int shard) {
         return read(held -> held.shard(shard).derived.tombstones());
     }
 
@@ -327,6 +327,28 @@ public final class MemoryNodeStore implements NodeStore {
                 Change change = changes.get(i);
                 shard(change.shard()).undo(change);
             }
+        }
+    }
+
+    /** What goes wrong with a store in memory: asked at each write, under the store's lock, so it must not call the store. */
+    public interface MemoryFaults {
+        /** Nothing ever goes wrong. */
+        MemoryFaults NONE = new MemoryFaults() {};
+
+        /** Whether this commit, or this saving of the member table, fails and writes nothing. */
+        default boolean writeFails() {
+            return false;
+        }
+
+        /**
+         * Whether this sync fails.
+         *
+         * @param unsynced how many commits it was to make durable
+         * @return empty if it succeeds; if it fails, how many of the oldest it made durable all the same, 0 to {@code
+         *     unsynced}
+         */
+        default OptionalInt syncFails(int unsynced) {
+            return OptionalInt.empty();
         }
     }
 }

@@ -7,9 +7,8 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRecord;
-import dev.likewise.replication.wire.RecordSubjects;
+import dev.likewise.replication.wire.RecordScan;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -110,7 +109,7 @@ final class CountLaneSender {
             backlog.passed(first > backlog.passed() + 1 ? first - 1 : backlog.passTo());
             return;
         }
-        piece.forEach(one -> RecordSubjects.of(one).forEach(backlog::add));
+        piece.forEach(one -> RecordScan.movedSubjects(one).forEach(backlog::add));
         backlog.passed(piece.get(piece.size() - 1).seq());
     }
 

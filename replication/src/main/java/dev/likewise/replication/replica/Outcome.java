@@ -59,7 +59,7 @@ public record Outcome(
     public record Send(ReplicaId to, Message message) {}
 
     /** Something that a peer should not have done; it was refused and nothing was harmed. */
-    public record Fault(Kind kind, ReplicaId from, ReplicaId origin, String detail) {
+    public record Fault(Fault.Kind kind, ReplicaId from, ReplicaId origin, String detail) {
         /** What was wrong. */
         public enum Kind {
             /** Records that do not extend the chain of those before. */
@@ -101,7 +101,7 @@ public record Outcome(
      * @param columns the subject's columns in this shard right after it, as they are shown: with what the count lane has
      *     brought ahead
      */
-    public record TapResult(Kind kind, Register register, Register before, PnVector columns) {
+    public record TapResult(TapResult.Kind kind, Register register, Register before, PnVector columns) {
         /** This result with other columns. */
         TapResult withColumns(PnVector others) {
             return new TapResult(kind, register, before, others);

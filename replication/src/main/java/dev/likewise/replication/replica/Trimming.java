@@ -20,7 +20,7 @@ final class Trimming {
     private final Rules rules;
     private final ShardReader store;
     private final Peers peers;
-    private final RollbackDetector evidence;
+    private final RollbackDetector rollbacks;
     private long dueAt;
 
     Trimming(
@@ -29,13 +29,13 @@ final class Trimming {
             Rules rules,
             ShardReader store,
             Peers peers,
-            RollbackDetector evidence) {
+            RollbackDetector rollbacks) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
         this.peers = peers;
-        this.evidence = evidence;
+        this.rollbacks = rollbacks;
     }
 
     /** Trims all logs, once a pause. */
@@ -70,8 +70,8 @@ final class Trimming {
     private long ownLast(Log log) {
         long events = log.beyond(settings.eventBytes(), settings.eventMillis());
         long limits = Math.min(events, log.beyond(settings.logBytes(), settings.logMillis()));
-        long someoneHas = rules.mayTrimOwn(evidence.someoneHas(), log.end);
-        return Math.max(Math.min(evidence.everyoneHas(), events), Math.min(someoneHas, limits));
+        long someoneHas = rules.mayTrimOwn(rollbacks.someoneHas(), log.end);
+        return Math.max(Math.min(rollbacks.everyoneHas(), events), Math.min(someoneHas, limits));
     }
 
     /** One origin's log during one trim. */

@@ -1,5 +1,8 @@
 package dev.likewise.replication.wire;
 
+import static dev.likewise.replication.wire.Columnar.ABSENT;
+import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
+
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
@@ -15,9 +18,6 @@ import java.util.Map;
 public final class ChunkBuilder {
     /** The format that is written. */
     static final int VERSION = 1;
-
-    static final int ABSENT = RecordBuilder.ABSENT;
-    static final int EXPLICIT_CREDITS = RecordBuilder.EXPLICIT_CREDITS;
 
     private static final int ROW_BYTES = 20;
 

@@ -1,9 +1,10 @@
 package dev.likewise.replication.wire;
 
+import static dev.likewise.replication.wire.Columnar.ABSENT;
+import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
 import static dev.likewise.replication.wire.Columnar.cell;
 import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
-import static dev.likewise.replication.wire.Columnar.required;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Credits;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 
 /** Reads a chunk of a snapshot and refuses what {@link ChunkBuilder} could not have written. */
 public final class ChunkReader {
-    private static final int FLAGS = ChunkBuilder.ABSENT | ChunkBuilder.EXPLICIT_CREDITS;
+    private static final int FLAGS = ABSENT | EXPLICIT_CREDITS;
 
     private final SnapshotChunk chunk;
     private final List<Subject> subjects;
@@ -102,13 +103,8 @@ public final class ChunkReader {
         int flags = cell(chunk.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "edge flags that are not known; update this node");
         ReplicaId replica = replicas.get(cell(chunk.getEdgeReplicasList(), i));
-        boolean present = (flags & ChunkBuilder.ABSENT) == 0;
-        Credits credits = (flags & ChunkBuilder.EXPLICIT_CREDITS) != 0
-                ? required(explicit.remove(i), "an edge without the credits it is to carry")
-                : present ? Credits.of(replica, 1) : Credits.NONE;
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));
-        HybridTimestamp repeated = since.remove(i);
-        return new Register(new Stamp(time, replica), present, credits, repeated == null ? time : repeated);
+        return Columnar.register(i, flags, new Stamp(time, replica), explicit, since);
     }
 
     /**

@@ -3,15 +3,28 @@ package dev.likewise.replication.wire;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** What records and chunks of snapshots have in common: columns of equal length, left out where they are all zeros. */
 final class Columnar {
+    /** Flag of a row: the register is a tombstone. */
+    static final int ABSENT = 1;
+
+    /** Flag of a row, in records only: the tap did not change presence. */
+    static final int REFRESH = 2;
+
+    /** Flag of a row: its credits are listed. Without it a like has +1 of its writer, and a tombstone has none. */
+    static final int EXPLICIT_CREDITS = 4;
+
     private Columnar() {}
 
     static boolean allZero(List<Integer> column) {
@@ -35,9 +48,15 @@ final class Columnar {
         }
     }
 
-    static <T> T required(T value, String fault) {
-        require(value != null, fault);
-        return value;
+    /** Builds the register of a row, and removes the entries that it uses from the two maps. */
+    static Register register(
+            int row, int flags, Stamp stamp, Map<Integer, Credits> explicit, Map<Integer, HybridTimestamp> since) {
+        boolean present = (flags & ABSENT) == 0;
+        Credits credits = (flags & EXPLICIT_CREDITS) != 0
+                ? explicit.remove(row)
+                : present ? Credits.of(stamp.replica(), 1) : Credits.NONE;
+        require(credits != null, "a register whose listed credits are missing");
+        return new Register(stamp, present, credits, Objects.requireNonNullElse(since.remove(row), stamp.time()));
     }
 
     /** The dictionary of subjects. */

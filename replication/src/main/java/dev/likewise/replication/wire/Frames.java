@@ -2,15 +2,19 @@ package dev.likewise.replication.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.Ack;
 import dev.likewise.replication.proto.Digest;
 import dev.likewise.replication.proto.DigestRows;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.proto.Lane;
 import dev.likewise.replication.proto.MemberEntry;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.Pull;
@@ -109,9 +113,7 @@ public final class Frames {
 
             @Override
             public Frame lane(Message.CountLane sent) {
-                return Frame.newBuilder()
-                        .setLane(CountLaneFrames.of(shard, sent))
-                        .build();
+                return Frame.newBuilder().setLane(laneOf(shard, sent)).build();
             }
 
             @Override
@@ -153,7 +155,7 @@ public final class Frames {
                         new ForShard(frame.getSnapshotPart().getShard(), message(frame.getSnapshotPart()));
                     case SNAPSHOT_GONE ->
                         new ForShard(frame.getSnapshotGone().getShard(), message(frame.getSnapshotGone()));
-                    case LANE -> new ForShard(frame.getLane().getShard(), CountLaneFrames.message(frame.getLane()));
+                    case LANE -> new ForShard(frame.getLane().getShard(), message(frame.getLane()));
                     case DIGEST -> new ForShard(frame.getDigest().getShard(), message(frame.getDigest()));
                     case DIGEST_ROWS -> new ForShard(frame.getDigestRows().getShard(), message(frame.getDigestRows()));
                     default -> null;
@@ -233,6 +235,39 @@ public final class Frames {
     /** What a shard gets where a snapshot is not served. */
     static Message.SnapshotGone message(SnapshotGone frame) {
         return new Message.SnapshotGone(frame.getId());
+    }
+
+    private static Lane laneOf(int shard, Message.CountLane message) {
+        Lane.Builder lane = Lane.newBuilder()
+                .setShard(shard)
+                .setSeq(message.end().seq())
+                .setChain(message.end().chain());
+        boolean onlyLikes = message.columns().keySet().stream().allMatch(subject -> subject.relation() == 1);
+        message.columns().forEach((subject, column) -> {
+            lane.addSubjectIds(subject.id());
+            if (!onlyLikes) {
+                lane.addSubjectRelations(subject.relation() - 1);
+            }
+            lane.addPositives(column.positive());
+            lane.addNegatives(column.negative());
+        });
+        return lane.build();
+    }
+
+    static Message.CountLane message(Lane frame) {
+        int n = frame.getSubjectIdsCount();
+        int relations = frame.getSubjectRelationsCount();
+        boolean even = frame.getPositivesCount() == n && frame.getNegativesCount() == n;
+        if (!even || (relations != 0 && relations != n)) {
+            throw new IllegalArgumentException("a lane frame with columns of different lengths");
+        }
+        NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
+        for (int i = 0; i < n; i++) {
+            int relation = relations == 0 ? 1 : 1 + frame.getSubjectRelations(i);
+            Subject subject = new Subject(relation, Ids.check("subject", frame.getSubjectIds(i)));
+            columns.put(subject, new PnCounter(frame.getPositives(i), frame.getNegatives(i)));
+        }
+        return new Message.CountLane(new LogPosition(frame.getSeq(), frame.getChain()), columns);
     }
 
     /** What a shard gets of a digest. */

@@ -1,5 +1,9 @@
 package dev.likewise.replication.wire;
 
+import static dev.likewise.replication.wire.Columnar.ABSENT;
+import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
+import static dev.likewise.replication.wire.Columnar.REFRESH;
+
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
@@ -18,11 +22,6 @@ import java.util.Map;
 public final class RecordBuilder {
     /** The format that is written. */
     static final int VERSION = 1;
-
-    static final int ABSENT = 1;
-    static final int REFRESH = 2;
-    static final int EXPLICIT_CREDITS = 4;
-    static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS;
 
     /** How many replicas' credits one register may carry; whoever takes a tap or reads a record refuses more. */
     public static final int CREDITS_MAX = 256;

@@ -1,9 +1,11 @@
 package dev.likewise.replication.wire;
 
+import static dev.likewise.replication.wire.Columnar.ABSENT;
+import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
+import static dev.likewise.replication.wire.Columnar.REFRESH;
 import static dev.likewise.replication.wire.Columnar.cell;
 import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
-import static dev.likewise.replication.wire.Columnar.required;
 
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
@@ -25,6 +27,8 @@ import java.util.TreeMap;
 
 /** Reads one log record and refuses what {@link RecordBuilder} could not have written. */
 public final class RecordReader {
+    private static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS;
+
     private final ReplicaId origin;
     private final LogRecord record;
     private List<Subject> subjects = List.of();
@@ -82,18 +86,11 @@ public final class RecordReader {
     private DecodedRecord.Tap readTap(
             int i, long micros, Map<Integer, Credits> explicit, Map<Integer, HybridTimestamp> since) {
         int flags = cell(record.getEdgeFlagsList(), i);
-        require((flags & ~RecordBuilder.FLAGS) == 0, "edge flags that are not known; update this node");
-        boolean present = (flags & RecordBuilder.ABSENT) == 0;
-        Credits credits = (flags & RecordBuilder.EXPLICIT_CREDITS) != 0
-                ? required(explicit.remove(i), "an edge without the credits it is to carry")
-                : present ? Credits.of(origin, 1) : Credits.NONE;
+        require((flags & ~FLAGS) == 0, "edge flags that are not known; update this node");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
-        HybridTimestamp repeated = since.remove(i);
-        Register register = new Register(new Stamp(time, origin), present, credits, repeated == null ? time : repeated);
+        Register register = Columnar.register(i, flags, new Stamp(time, origin), explicit, since);
         return new DecodedRecord.Tap(
-                key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i),
-                register,
-                (flags & RecordBuilder.REFRESH) == 0);
+                key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i), register, (flags & REFRESH) == 0);
     }
 
     private NavigableMap<Integer, Credits> readCredits() {
@@ -144,7 +141,10 @@ public final class RecordReader {
      * @param corrections where the origin moved its column without a tap
      */
     public record DecodedRecord(
-            HybridTimestamp committedAt, List<Tap> taps, Map<Subject, PnCounter> columns, List<Correction> corrections) {
+            HybridTimestamp committedAt,
+            List<Tap> taps,
+            Map<Subject, PnCounter> columns,
+            List<Correction> corrections) {
 
         /** One tap as a register; {@code changed} if it changed presence where it was taken. */
         public record Tap(RegisterKey key, Register register, boolean changed) {}

@@ -1,17 +1,21 @@
 package dev.likewise.replication.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.SnapshotHead;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoreException;
 import java.util.Set;
 
 /** The first chunk of a snapshot. */
 public final class SnapshotHeads {
     private static final int VERSION = 1;
+    private static final int NOTES_VERSION = 1;
 
     /** What it says: who there is, and V, G, H, the clock and the forks that the rest stands for. */
     public record Head(
@@ -68,6 +72,62 @@ public final class SnapshotHeads {
                     Frames.tips(head.getUnprovenList()));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("the head of a snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * What the receiver of a snapshot keeps beside its chunks.
+     *
+     * @param source whom it comes from
+     * @param lastChunk the number of the last chunk once all are there, until then 0
+     * @param head the content of the first chunk once all are there, until then empty
+     */
+    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    public record StageNotes(ReplicaId source, int lastChunk, byte[] head) {
+        /** Notes of a snapshot that was asked for. */
+        public static StageNotes asked(ReplicaId source) {
+            return new StageNotes(source, 0, new byte[0]);
+        }
+
+        /** Notes of one whose chunks are all there. */
+        public StageNotes complete(int last, byte[] firstChunk) {
+            return new StageNotes(source, last, firstChunk);
+        }
+
+        public boolean isComplete() {
+            return lastChunk > 0;
+        }
+
+        /** Encodes them. */
+        public byte[] toBytes() {
+            return dev.likewise.replication.proto.StageNotes.newBuilder()
+                    .setVersion(NOTES_VERSION)
+                    .setSource(source.toString())
+                    .setLastChunk(lastChunk)
+                    .setHead(ByteString.copyFrom(head))
+                    .build()
+                    .toByteArray();
+        }
+
+        /**
+         * Reads them.
+         *
+         * @throws StoreException if they cannot be read: this node has written them itself
+         */
+        public static StageNotes read(byte[] bytes) {
+            try {
+                var notes = dev.likewise.replication.proto.StageNotes.parseFrom(bytes);
+                if (notes.getVersion() != NOTES_VERSION) {
+                    throw new IllegalArgumentException(
+                            "version " + notes.getVersion() + " (expected: " + NOTES_VERSION + ")");
+                }
+                return new StageNotes(
+                        ReplicaId.parse(notes.getSource()),
+                        notes.getLastChunk(),
+                        notes.getHead().toByteArray());
+            } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+                throw new StoreException("the notes of a staged snapshot cannot be read: " + e.getMessage(), e);
+            }
         }
     }
 }

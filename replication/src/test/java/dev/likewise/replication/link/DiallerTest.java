@@ -106,7 +106,7 @@ class DiallerTest {
         Dialler dialler = dialler(0, "b:1");
         pauses(dialler, 5);
         dialler.due(100_000, Set.of()).forEach(target -> dialler.dialling(target, 2));
-        dialler.stands(2);
+        dialler.succeeded(2);
         dialler.ended(2, "broken", 100_000);
         assertThat(due(dialler, 100_099)).isEmpty();
         assertThat(due(dialler, 100_100)).containsExactly("b:1");
@@ -116,7 +116,7 @@ class DiallerTest {
     void ownAddressIsNeverDialledAgain() {
         Dialler dialler = dialler(0, "a:1");
         dialler.due(0, Set.of()).forEach(target -> dialler.dialling(target, 1));
-        dialler.isSelf(1);
+        dialler.markSelf(1);
         dialler.ended(1, "self", 0);
         assertThat(due(dialler, 100_000)).isEmpty();
     }
@@ -125,7 +125,7 @@ class DiallerTest {
     void addressesThatMembersHaveLeftAreForgotten() {
         Dialler dialler = dialler(0, "b:1");
         for (int i = 0; i < 1_000; i++) {
-            dialler.also(Set.of("c:" + i));
+            dialler.setMemberAddresses(Set.of("c:" + i));
         }
         assertThat(dialler.targets()).extracting(target -> target.address).containsExactly("b:1", "c:999");
     }
@@ -133,12 +133,12 @@ class DiallerTest {
     @Test
     void addressThatIsBeingDialledIsForgottenWhenThatIsOver() {
         Dialler dialler = dialler(0);
-        dialler.also(Set.of("c:1"));
+        dialler.setMemberAddresses(Set.of("c:1"));
         dialler.due(0, Set.of()).forEach(target -> dialler.dialling(target, 1));
-        dialler.also(Set.of());
+        dialler.setMemberAddresses(Set.of());
         assertThat(dialler.targets()).hasSize(1);
         dialler.ended(1, "nobody there", 0);
-        dialler.also(Set.of());
+        dialler.setMemberAddresses(Set.of());
         assertThat(dialler.targets()).isEmpty();
     }
 
@@ -148,7 +148,7 @@ class DiallerTest {
         pauses(dialler, 5);
         fail(dialler, 100_000);
         assertThat(due(dialler, 100_001)).isEmpty();
-        dialler.now();
+        dialler.resetPauses();
         assertThat(due(dialler, 100_001)).containsExactly("b:1");
     }
 }

@@ -29,7 +29,7 @@ class LinksTest {
             link.identified(peer);
             if (links.wins(link)) {
                 links.to(peer).ifPresent(links::remove);
-                links.stand(link);
+                links.markUp(link);
             } else {
                 links.remove(link);
             }
@@ -78,7 +78,7 @@ class LinksTest {
         links.add(loser);
         winner.identified(B);
         loser.identified(B);
-        links.stand(winner);
+        links.markUp(winner);
         assertThat(links.wins(loser)).isFalse();
         assertThat(links.remove(loser)).isFalse();
         assertThat(links.to(B)).contains(winner);
@@ -91,7 +91,7 @@ class LinksTest {
         Links links = new Links(A);
         Link link = new Link(1, "there:1", true, 1, 0);
         links.add(link);
-        assertThat(links.stands(link)).isFalse();
+        assertThat(links.isUp(link)).isFalse();
         assertThat(links.remove(link)).isFalse();
         assertThat(links.open()).isEmpty();
     }

@@ -12,6 +12,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.crdt.laws.Property;
 import dev.likewise.crdt.laws.Seeded;
 import dev.likewise.crdt.laws.Values;
+import dev.likewise.replication.link.Reports.Knowledge;
 import dev.likewise.replication.proto.Report;
 import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.PeerView;
@@ -29,8 +30,8 @@ class ReportsTest {
     private static final int SHARDS = 3;
     private static final ReplicaId B = TestNode.id("b");
 
-    private final ReportWriter writer = new ReportWriter();
-    private final ReportReader reader = new ReportReader(SHARDS);
+    private final Reports.Writer writer = new Reports.Writer();
+    private final Reports.Reader reader = new Reports.Reader(SHARDS);
 
     private static List<ShardView> views(VersionVector... applied) {
         List<ShardView> views = new ArrayList<>();
@@ -74,8 +75,8 @@ class ReportsTest {
     @Test
     void lostDoubledAndReorderedReportsComeToTheSame(TestInfo info) {
         Property.of(info).check(500, random -> {
-            ReportWriter sending = new ReportWriter();
-            ReportReader receiving = new ReportReader(SHARDS);
+            Reports.Writer sending = new Reports.Writer();
+            Reports.Reader receiving = new Reports.Reader(SHARDS);
             MemberTable members = MemberTable.EMPTY;
             MemberTable heard = MemberTable.EMPTY;
             List<ShardView> views = views();
@@ -108,7 +109,7 @@ class ReportsTest {
     }
 
     /** Addresses that are not plain would be refused, and are no matter here. */
-    private static MemberTable deliver(Report report, ReportReader receiving, MemberTable heard) {
+    private static MemberTable deliver(Report report, Reports.Reader receiving, MemberTable heard) {
         receiving.take(report, 0);
         MemberTable merged = heard;
         for (var entry : report.getMembersList()) {

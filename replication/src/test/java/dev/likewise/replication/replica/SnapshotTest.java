@@ -18,7 +18,7 @@ import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
-import dev.likewise.replication.wire.StageNotes;
+import dev.likewise.replication.wire.SnapshotHeads.StageNotes;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -155,7 +155,7 @@ class HostileRecordsTest {
 
     private static LogRecord.Builder credited(int explicit, int register, int amount) {
         return like().addReplicas("b/n/1")
-                .addEdgeFlags(explicit * RecordBuilder.EXPLICIT_CREDITS)
+                .addEdgeFlags(explicit * Columnar.EXPLICIT_CREDITS)
                 .addCreditEdges(register)
                 .addCreditReplicas(0)
                 .addCreditAmounts(amount);
@@ -163,7 +163,7 @@ class HostileRecordsTest {
 
     /** A tombstone with an even number of credits that cancel each other, and one more that does so too. */
     private static LogRecord.Builder crowded(int credits) {
-        LogRecord.Builder record = like().addEdgeFlags(RecordBuilder.ABSENT | RecordBuilder.EXPLICIT_CREDITS);
+        LogRecord.Builder record = like().addEdgeFlags(Columnar.ABSENT | Columnar.EXPLICIT_CREDITS);
         for (int i = 0; i < credits; i++) {
             boolean last = i == credits - 1;
             record.addReplicas("b/n/" + i)

@@ -25,7 +25,7 @@ class RecordRegistersTest {
             StoredRecord second = RandomRecords.draw(random).stored();
             int taps = RecordReader.read(first).taps().size()
                     + RecordReader.read(second).taps().size();
-            assertThat(RecordRegisters.count(frame(first.bytes(), second.bytes())))
+            assertThat(RecordScan.countRegisters(frame(first.bytes(), second.bytes())))
                     .isEqualTo(taps);
         });
     }
@@ -35,7 +35,7 @@ class RecordRegistersTest {
         Property.of(info).check(1_000, random -> {
             byte[] sound = RandomRecords.draw(random).stored().bytes();
             byte[] worse = Garble.once(sound, random);
-            assertThat(RecordRegisters.count(frame(worse, new byte[3]))).isBetween(0, worse.length);
+            assertThat(RecordScan.countRegisters(frame(worse, new byte[3]))).isBetween(0, worse.length);
         });
     }
 }

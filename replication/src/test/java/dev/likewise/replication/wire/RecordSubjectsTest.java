@@ -16,7 +16,7 @@ class RecordSubjectsTest {
     void subjectsAreThoseWhoseColumnsARecordMoves(TestInfo info) {
         Property.of(info).check(3_000, random -> {
             StoredRecord stored = RandomRecords.draw(random).stored();
-            assertThat(RecordSubjects.of(stored))
+            assertThat(RecordScan.movedSubjects(stored))
                     .containsExactlyInAnyOrderElementsOf(
                             RecordReader.read(stored).columns().keySet());
         });
@@ -34,7 +34,7 @@ class RecordSubjectsTest {
 
     private static void readsOrRefuses(StoredRecord record) {
         try {
-            RecordSubjects.of(record);
+            RecordScan.movedSubjects(record);
         } catch (IllegalArgumentException refused) {
             assertThat(refused).hasMessageNotContaining("null");
         }

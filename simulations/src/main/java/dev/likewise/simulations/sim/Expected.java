@@ -12,7 +12,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
 import dev.likewise.replication.wire.SnapshotHeads.Head;
-import dev.likewise.replication.wire.StageNotes;
+import dev.likewise.replication.wire.SnapshotHeads.StageNotes;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -133,8 +133,7 @@ final class Expected {
 
     private void readStage(ShardReader store) {
         staged = store.staged()
-                .map(found ->
-                        new Staged(found.id(), StageNotes.read(found.notes()), found.first(), found.last()))
+                .map(found -> new Staged(found.id(), StageNotes.read(found.notes()), found.first(), found.last()))
                 .orElse(null);
         if (staged != null && staged.notes().isComplete() && head == null) {
             head = SnapshotHeads.read(staged.notes().head());

@@ -6,7 +6,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.feed.FeedEvent;
-import dev.likewise.replication.feed.RecordEvents;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
@@ -96,7 +95,7 @@ final class History {
 
         private void append(Entry entry) {
             entries.add(entry);
-            for (FeedEvent event : RecordEvents.of(shard, entry.record(), entry.decoded())) {
+            for (FeedEvent event : FeedEvent.allOf(shard, entry.record(), entry.decoded())) {
                 events.add(event);
                 sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
                 sumsByKey.merge(event.key(), event.delta(), Integer::sum);

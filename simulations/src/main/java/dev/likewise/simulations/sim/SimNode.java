@@ -2,8 +2,8 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.memory.MemoryFaults;
 import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.simulations.sim.Figures.Figure;
 import java.util.ArrayDeque;

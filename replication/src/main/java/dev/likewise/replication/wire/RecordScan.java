@@ -1,9 +1,11 @@
 package dev.likewise.replication.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.proto.Records;
 import dev.likewise.replication.store.StoredRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,23 +17,25 @@ import java.util.Set;
  * Reads of a log record only whose columns it moves, and steps over the rest, which is nearly all of it: members, stamps
  * and credits. For whoever has to look through a long log.
  */
-public final class RecordSubjects {
+public final class RecordScan {
+    private static final int MEMBER_TAG =
+            LogRecord.EDGE_MEMBERS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private final List<String> ids = new ArrayList<>();
     private final List<Integer> relations = new ArrayList<>();
     private final List<Integer> rows = new ArrayList<>();
     private int columns;
 
-    private RecordSubjects() {}
+    private RecordScan() {}
 
     /**
      * The subjects whose column of the origin the record moves.
      *
      * @throws IllegalArgumentException if it cannot be read; the message says why
      */
-    public static Set<Subject> of(StoredRecord stored) {
+    public static Set<Subject> movedSubjects(StoredRecord stored) {
         try {
             byte[] bytes = stored.bytes();
-            RecordSubjects found = new RecordSubjects();
+            RecordScan found = new RecordScan();
             found.read(CodedInputStream.newInstance(bytes, Long.BYTES, bytes.length - Long.BYTES));
             return found.subjects();
         } catch (IOException | IndexOutOfBoundsException e) {
@@ -77,5 +81,31 @@ public final class RecordSubjects {
             moved.add(named.get(Columnar.cell(rows, i)));
         }
         return moved;
+    }
+
+    /** The registers in all records of a frame; those of a record that cannot be read count up to where it breaks off. */
+    public static int countRegisters(Records frame) {
+        int registers = 0;
+        for (ByteString stored : frame.getRecordsList()) {
+            registers += stored.size() < Long.BYTES ? 0 : countRegisters(stored.substring(Long.BYTES));
+        }
+        return registers;
+    }
+
+    private static int countRegisters(ByteString logRecord) {
+        int registers = 0;
+        try {
+            CodedInputStream in = logRecord.newCodedInput();
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                registers += tag == MEMBER_TAG ? 1 : 0;
+                if (!in.skipField(tag)) {
+                    break;
+                }
+            }
+        } catch (IOException e) {
+            // Whoever takes it in says what is wrong with it.
+            return registers;
+        }
+        return registers;
     }
 }

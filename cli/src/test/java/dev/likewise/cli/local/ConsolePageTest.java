@@ -249,7 +249,7 @@ class ConsolePageTest {
                 "[...document.querySelectorAll('.wire')].every(each => /heard .+ ago$/.test(each.textContent))");
         assertThat(browser.find(".what").getText()).contains("like counter");
         assertThat(browser.find(".meanings").getText())
-                .contains("P, N", "4 hex digits", "moves not heard of yet", "plain PN counter");
+                .contains("P, N", "4 hex digits", "changes not received yet", "plain PN counter");
     }
 
     @Test
@@ -366,7 +366,7 @@ class ConsolePageTest {
         browser.click("#tab-replication");
         browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) table:nth-of-type(2) tbody tr').length === 4");
         assertThat(browser.find(".tab:not([hidden])").getText())
-                .contains("us/us-1 ap/ap-1 0 ", "of 3.2 GB before records go", "0 of 16 shards");
+                .contains("us/us-1 ap/ap-1 0 ", "of 3.2 GB (above that, records are trimmed", "0 of 16 shards");
 
         browser.click("#tab-health");
         browser.awaitTrue(

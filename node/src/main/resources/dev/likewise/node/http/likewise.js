@@ -1,58 +1,58 @@
 /*
- * Likewise in a browser: likes that are shown at once and sent until a region has them, counts that stay fresh.
+ * The Likewise client for browsers. It shows taps at once, retries them until a region has them, and updates counts.
  * An ECMAScript module without dependencies; docs/clients.md says how it is used and which rules it follows.
  *
- *   Post       what is known of one post and what a person wants of it; no I/O
- *   Regions    which node is asked: the nearest that answers
+ *   Post       the state of one post, and the user's pending tap; no I/O
+ *   Regions    chooses the nearest node that answers
  *   Live       the socket for the posts in focus
- *   Likewise   the API: taps on their way out, reads on their way in
+ *   Likewise   the API: sends taps and reads counts
  *   showCount, defineLikeButton   for the page
  *
- * What is not in the language (fetch, WebSocket, timers, randomness) comes in by options, so that tests can replace it.
+ * Platform features (fetch, WebSocket, timers, randomness) are options, so that tests can replace them.
  */
 
 const DEFAULTS = {
-  // A node, or several; the first is asked first. Bundled code does not know where it came from, or came from a file.
+  // One node or several, tried in order. No default if the code is bundled or loaded from a file.
   url: /^https?:/.test(import.meta.url) ? new URL(import.meta.url).origin : null,
-  user: null, // under `auth none` who taps; with a token the name under which things are kept
-  token: null, // text, or a function that fetches one, called again when it is refused; none where nobody has signed in
+  user: null, // the user under `auth none`; with a token, the name for stored data
+  token: null, // text, or a function that fetches a token (again if it is refused); null if not signed in
   regions: true, // ask /v1/regions for the nearest
-  sockets: true, // follow what is in focus by a socket
-  on: 'count', // which tells of each `count`, or of each other `display` form
-  keepSession: false, // in localStorage, beyond this page
+  sockets: true, // follow the posts in focus by a socket
+  on: 'count', // the socket reports each new `count`, or only each new `display` form
+  keepSession: false, // keep the session in localStorage
   keepTaps: false, // the same for taps that are not delivered
-  debounceMs: 300, // how long a tap waits for a second thought
+  debounceMs: 300, // how long a tap waits in case the user taps again
   timeoutMs: 10_000, // how long an answer may take
-  retryMinMs: 250, // the first retry is spread over that, each next one over twice as much
+  retryMinMs: 250, // the longest delay of the first retry; doubles with each retry
   retryMaxMs: 30_000, // up to this
   pollMs: 30_000, // how often a post is read that no socket follows
-  livePollMs: 3_000, // the same in focus
+  livePollMs: 3_000, // the same for a post in focus
   fetch: (...args) => globalThis.fetch(...args),
   WebSocket: globalThis.WebSocket,
   BroadcastChannel: globalThis.BroadcastChannel,
-  now: () => performance.now(), // for all waits and ages: nobody can set this clock
-  date: () => Date.now(), // only for what outlives the page
+  now: () => performance.now(), // for all waits and ages, because this clock cannot be set
+  date: () => Date.now(), // only for stored data
   setTimeout: (...args) => globalThis.setTimeout(...args),
   clearTimeout: (timer) => globalThis.clearTimeout(timer),
   random: Math.random,
   storage: undefined, // localStorage, where the page may use it
 };
 const DAY = 86_400_000; // nodes take no older taps
-const GATHER = 20; // reads that are wanted within that share a request
+const GATHER = 20; // reads within this time share a request
 const GAP = 250; // between two polls, however many posts there are
 const QUERY_MAX = 4_000; // characters of posts in one request
 const PAGE_MAX = 200; // posts in one request
 const SAID_MAX = 100; // posts in one message to a socket
-const FRAME_BYTES = 48; // of it around the posts
-const SAID_BYTES = 1_024; // bytes of it where the node does not say what it takes: all take so much
-const PROBE_MIN = 2_000; // before that nobody asks a region that failed whether it is back
-const STEADY = 30_000; // a socket that was heard for so long has come through; a greeting alone says little
-const SILENT_BEATS = 3; // then something on the way swallows what the node says
-const REACTION = 300; // until a person sees that a heart has turned
-const SOCKETLESS = 300_000; // until the next trial where sockets do not come through
+const FRAME_BYTES = 48; // bytes of a message without its posts
+const SAID_BYTES = 1_024; // every node accepts this size; used if the node names no limit
+const PROBE_MIN = 2_000; // the shortest wait before a failed region is pinged
+const STEADY = 30_000; // a socket that works for this long is steady; a greeting is not enough
+const SILENT_BEATS = 3; // after so many missed heartbeats, the socket is lost
+const REACTION = 300; // the time until a user sees that a heart has changed
+const SOCKETLESS = 300_000; // the wait before the next attempt if sockets are blocked
 const KEY_WAIT = 600_000; // how long a tap waits for a node to get the key of its token
-const KEY_READS = 30; // how often what the user likes is asked for meanwhile: about as long
-const CLOCK_STEP = 1_000; // a clock that is so far off was set, or the machine slept
+const KEY_READS = 30; // how often the user's likes are read meanwhile; takes about as long
+const CLOCK_STEP = 1_000; // a larger difference means that the clock was set, or the machine slept
 
 /** Whether the display form leaves digits out. */
 export const isApproximate = (count) => count >= 10_000;
@@ -67,16 +67,16 @@ export function displayForm(count) {
   return (Math.floor(count / third) * third) / 1_000 ** (step + 1) + 'KMBT'[step];
 }
 
-/** Exponential with full jitter: those that failed together do not come back together. */
+/** Exponential backoff with full jitter, so that clients that failed together do not retry together. */
 const backoff = (o, attempt) => o.random() * Math.min(o.retryMaxMs, o.retryMinMs * 2 ** (attempt - 1));
 
-/** A wait that a node asks for, none where that is no number. Timers for more than 2^31 ms would end at once. */
+/** The wait that a node asks for, or 0 if it is no number. Limited, because timers above 2^31 ms fire at once. */
 const asWait = (ms) => Math.min(DAY, Math.max(0, Number(ms) || 0));
 
-/** A limit that a node names, or what holds where it names none. */
+/** The limit that a node names, or the default. */
 const asLimit = (value, otherwise) => (Number.isSafeInteger(value) && value > 0 ? value : otherwise);
 
-/** Cuts a list into pieces of so many items at most, and of so much together; what is larger stands alone. */
+/** Splits a list into pieces with a limited length and size. An item that is too large gets its own piece. */
 function inPieces(items, sizeOf, sizeMax, itemsMax) {
   const pieces = [];
   let room = 0;
@@ -92,10 +92,10 @@ function inPieces(items, sizeOf, sizeMax, itemsMax) {
   return pieces;
 }
 
-/** What a value takes in a message. */
+/** The size of a value in a message. */
 const jsonBytes = (value) => new TextEncoder().encode(JSON.stringify(value)).length;
 
-/** Does what can be aborted, and aborts it when it takes too long. */
+/** Runs an action, and aborts it if it takes too long. */
 async function timed(o, work) {
   const abort = new AbortController();
   const timer = o.setTimeout(() => abort.abort(), o.timeoutMs);
@@ -108,13 +108,13 @@ async function timed(o, work) {
 
 const isObject = (value) => typeof value === 'object' && value !== null;
 
-/** Whether it tells of a count as it is documented; a proxy's `{}` does not, nor does what a later version may say. */
+/** Whether this is a count as documented. A proxy's `{}` or a message of a later version may not be. */
 const isNews = (value) => isObject(value) && (value.hidden === true || Number.isSafeInteger(value.count));
 
-/** The same with what the user likes: an entry of a page, or the answer to a tap. */
+/** The same with `liked`: an entry of a page, or the answer to a tap. */
 const isLike = (value) => isNews(value) && typeof (value.current ?? value.liked) === 'boolean';
 
-/** What a frame says; nothing where it is no JSON object. */
+/** Parses a frame. Returns {} if it is no JSON object. */
 function parsed(data) {
   try {
     const frame = JSON.parse(data);
@@ -124,7 +124,7 @@ function parsed(data) {
   }
 }
 
-/** Why a node would refuse an id, and with it all that is asked in the same request; null where it would not. */
+/** Why a node would refuse an id, and so the whole request; null for a valid id. */
 function idFault(id) {
   if (/[\0-\x1f\x7f-\x9f]/.test(id)) return 'post: holds a control character';
   if (/\p{Surrogate}/u.test(id)) return 'post: not valid Unicode (half a character is left where a text was cut)';
@@ -132,39 +132,39 @@ function idFault(id) {
   return bytes > 0 && bytes <= 128 ? null : `post: ${bytes} bytes of UTF-8 (expected: 1 to 128)`;
 }
 
-/** Ids that proxies and browsers change in a path, so that another post would be asked for, or none. */
+/** Ids that proxies and browsers change in a path, so that the request would miss the post. */
 const isUnfitForPaths = (id) => /[/\\%;]|^\.\.?$/.test(id);
 
 const isProblem = ({ body }, slug) => `${body.type}`.endsWith(`/${slug}`);
 
-/** Whether a no may become a yes by itself. Any other is final. Only a token whose key may still come is worth a wait. */
+/** Whether a refused request may succeed later. A refused token is retried only if its key may still arrive. */
 const isTransient = (answer) => answer.status >= 500 || [408, 425, 429].includes(answer.status) || answer.awaitsKey
   || (answer.status === 409 && isProblem(answer, 'tap-in-flight'));
 
-/** What a node said last (`acked`, `base`), and the tap that none has answered yet. */
+/** The last answer of a node (`acked`, `base`), and the pending tap. */
 class Post {
   base = null; // the count without the tap
-  hidden = false; // there is none to be shown,
-  own = false; // or not to everybody
-  ahead = false; // this region's counts for all may lack the user's own tap
+  hidden = false; // the count is hidden from this user
+  own = false; // the count is hidden from other users
+  ahead = false; // this region's anonymous counts may lack the user's own tap
   acked = undefined; // whether the user likes it
-  known = false; // whether a node was asked as this user
+  known = false; // whether the post was read as this user
   tap = null; // {liked, key, at, attempts}
   sending = false;
-  unsure = false; // a tap may have arrived of which no answer did
+  unsure = false; // an unanswered tap may have reached a node
   heard = null; // a count that came while a tap was sent
-  epoch = 0; // rises with each count,
-  answers = 0; // and with each answer to a tap: what was read before is old
-  doubts = 0; // rises when somebody may have tapped elsewhere: then too
-  error = null; // the problem for which the last tap was taken back, or why this is no id
+  epoch = 0; // rises with each count; earlier reads are then stale
+  answers = 0; // the same for each answer to a tap
+  doubts = 0; // the same when the user may have tapped elsewhere
+  error = null; // why the last tap was taken back, or why the id is not valid
   timer = null; // until the tap is sent
-  dueAt = 0; // when it is read
+  dueAt = 0; // the time of the next read
   misses = 0; // reads that failed in a row
   reading = false;
   listeners = new Set();
-  waiters = []; // for the moment when no tap is pending
-  shown = false; // the heart as it was told last,
-  turnedAt = -Infinity; // and when it has turned without a tap
+  waiters = []; // called when no tap is pending
+  shown = false; // the heart that listeners received last
+  turnedAt = -Infinity; // when the heart changed without a tap
   #now;
 
   constructor(id, now) {
@@ -181,20 +181,20 @@ class Post {
     return this.tap ? this.tap.liked : this.acked === true;
   }
 
-  /** The heart that the person sees; one that turns under the finger was tapped for what it was. */
+  /** The heart that the user sees. If it has only just changed, a tap was meant for its old state. */
   get seen() {
     return this.liked !== this.#now() - this.turnedAt < REACTION;
   }
 
   state() {
     const { id, liked, hidden, base, acked, tap, error } = this;
-    // Who likes it is one, whatever a cache has not heard of yet.
+    // If the user likes the post, the count is at least 1, even if a cache is stale.
     const count = base === null || hidden ? null : Math.max(Number(liked), base + Number(liked) - Number(acked === true));
     const display = count === null ? '' : displayForm(count);
     return { post: id, liked, count, display, approx: isApproximate(count), hidden, pending: tap !== null, error };
   }
 
-  /** While a tap is sent nobody knows whether a count has it already: then it waits for the answer. */
+  /** A count that arrives while a tap is sent may or may not include the tap. So it waits for the answer. */
   hear(news) {
     this.epoch += 1;
     this.heard = this.sending ? news : null;
@@ -218,13 +218,13 @@ class Post {
   }
 }
 
-/** Which node is asked: the nearest of those that are not known to fail. `moved` is called when that is another. */
+/** Chooses the nearest node that is not known to fail. Calls `moved` when the choice changes. */
 class Regions {
   #o;
   #moved;
   #ranked; // the nearest first
-  #down = new Map(); // {times, at, timer} of those that failed
-  #until = new Map(); // until when each asked to be left alone
+  #down = new Map(); // {times, at, timer} of the nodes that failed
+  #until = new Map(); // until when each node asked the client to wait
   #last;
   #closed = false;
 
@@ -235,7 +235,7 @@ class Regions {
     this.#last = this.current();
   }
 
-  /** Where all fail, the one that failed longest ago. */
+  /** If all nodes fail, the one that failed longest ago. */
   current() {
     const failedAt = (base) => this.#down.get(base)?.at ?? 0;
     return this.#ranked.reduce((a, b) => (failedAt(b) < failedAt(a) ? b : a));
@@ -249,7 +249,7 @@ class Regions {
     this.#until.set(base, this.#o.now() + ms);
   }
 
-  /** Gives whether it had failed before. */
+  /** Returns whether the node had failed before. */
   answered(base) {
     this.#o.clearTimeout(this.#down.get(base)?.timer);
     const isBack = this.#down.delete(base);
@@ -257,7 +257,7 @@ class Regions {
     return isBack;
   }
 
-  /** Others are asked until a ping says that it is back, so that no tap has to find out. */
+  /** Avoids the node until it answers a ping, so that no tap has to test it. */
   failed(base, waitMs = 0) {
     const times = (this.#down.get(base)?.times ?? 0) + 1;
     this.answered(base);
@@ -269,25 +269,25 @@ class Regions {
     this.#tell();
   }
 
-  /** Asks where else there are nodes, and who answers pings soonest. */
+  /** Finds the other nodes, and ranks all nodes by ping time. */
   async rank() {
     const found = await timed(this.#o, async (signal) => {
       const answer = await this.#o.fetch(`${this.current()}/v1/regions`, { signal });
       const urls = (await answer.json()).regions.flatMap((region) => region?.http ?? []);
       return urls.filter((url) => /^https?:\/\/./.test(url)).map((url) => url.replace(/\/+$/, ''));
     }).catch(() => []);
-    // A page that came over TLS cannot ask in clear.
+    // A page that was loaded over TLS cannot use plain HTTP.
     const secure = globalThis.location?.protocol === 'https:';
     const all = [...new Set([...this.#ranked, ...found])].filter((base) => !secure || base.startsWith('https:'));
     if (all.length < 2) return;
     const times = new Map(await Promise.all(all.map(async (base) => [base, await this.#ping(base)])));
-    // Those that were given stay though they are silent; those that were found have to be reachable from here.
+    // Configured nodes stay even if they do not answer. Discovered nodes must be reachable.
     this.#ranked = all.filter((base) => times.get(base) < Infinity || this.#ranked.includes(base))
       .sort((a, b) => (times.get(a) === times.get(b) ? 0 : times.get(a) - times.get(b)));
     this.#tell();
   }
 
-  /** The better of two, as the first opens the connection. */
+  /** The faster of two pings, because the first one opens the connection. */
   async #ping(base) {
     let best = Infinity;
     for (let i = 0; i < 2; i += 1) {
@@ -313,7 +313,7 @@ class Regions {
   }
 }
 
-/** Follows the posts that `hooks.posts()` names, comes back when it is lost, and stays away where it is refused. */
+/** A socket that follows the posts of `hooks.posts()`. Reconnects when it is lost, and pauses when it is refused. */
 class Live {
   #o;
   #hooks;
@@ -323,27 +323,27 @@ class Live {
   #closed = false;
   #greetedAt = null;
   #attempts = 0; // since the last socket that was steady
-  #retryMs = 0; // what a goodbye asked for
+  #retryMs = 0; // the wait that the node's goodbye asked for
   #asked = new Set();
-  #fresh = new Set(); // followed, and told of
-  #max = 0; // posts that the node lets it follow
-  #bytesMax = SAID_BYTES; // of one message to it
-  #silentMs = Infinity; // a node that is alive says something within this
-  #silence = null; // the timer for it
+  #fresh = new Set(); // followed posts whose count has arrived
+  #max = 0; // how many posts the node lets a socket follow
+  #bytesMax = SAID_BYTES; // the size limit of a message to the node
+  #silentMs = Infinity; // a working node sends a message within this time
+  #silence = null; // the timer for that limit
   #missed = false; // there was a time without a socket
-  #saying = null; // until the node is told of another focus
+  #saying = null; // the timer that sends a changed focus to the node
 
   constructor(o, hooks) {
     this.#o = o;
     this.#hooks = hooks;
   }
 
-  /** Whether the post's count comes by itself. */
+  /** Whether the node pushes the post's count. */
   follows(id) {
     return this.#fresh.has(id);
   }
 
-  /** The posts in focus have changed; what changes at once is said at once, as nodes count messages. */
+  /** The posts in focus have changed. Changes are sent together, because nodes count messages. */
   update(ms = GATHER) {
     if (!this.#socket && this.#timer === null && this.#hooks.posts().length > 0) this.#open();
     if (this.#greetedAt !== null) this.#saying ??= this.#o.setTimeout(() => this.#say(), ms);
@@ -362,7 +362,7 @@ class Live {
     this.#asked = wanted;
   }
 
-  /** As few messages as may be, as nodes count them; a larger one than the node takes would end the socket. */
+  /** Sends as few messages as possible, because nodes count them. A message that is too large ends the socket. */
   #sendPosts(frame, ids) {
     const room = this.#bytesMax - jsonBytes(frame);
     const sizeOf = (id) => jsonBytes(id) + 1; // and a comma
@@ -380,7 +380,7 @@ class Live {
       const address = await this.#hooks.address();
       if (this.#closed || !address) return;
       const socket = new this.#o.WebSocket(...address);
-      // One that was dropped may still have something to say.
+      // A dropped socket may still deliver events.
       socket.onmessage = ({ data }) => {
         if (socket !== this.#socket) return;
         this.#take(parsed(data));
@@ -396,13 +396,13 @@ class Live {
     }
   }
 
-  /** Proxies may swallow all that comes and never close. A node has nothing to say where nothing is followed. */
+  /** A proxy may drop all data and never close the socket. Silence is normal only if no post is followed. */
   #listen(ms) {
     this.#o.clearTimeout(this.#silence);
     if (ms === Infinity || !this.#socket) return;
     this.#silence = this.#o.setTimeout(() => {
       if (this.#greetedAt === null) return this.#lost(0);
-      this.#greetedAt += ms; // that time says nothing for the socket
+      this.#greetedAt += ms; // silent time does not make the socket steady
       if (this.#asked.size > 0) this.#lost(0);
     }, ms);
   }
@@ -424,21 +424,21 @@ class Live {
     } else if (frame.type === 'bye') {
       this.#retryMs = asWait(frame.retry_ms);
     } else if (frame.type === 'error') {
-      // What was not taken is asked for again; until then it is polled.
+      // Refused posts are requested again later, and polled until then.
       this.#asked = new Set(this.#fresh);
       this.update(asWait(frame.retry_after * 1_000) + PROBE_MIN + backoff(this.#o, 1));
     }
   }
 
-  /** Until it is back the posts are polled. */
+  /** The posts are polled until the socket is back. */
   #lost(code) {
     const goodbye = this.#retryMs;
     this.#drop();
     if (code === 4401) this.#hooks.expired();
     this.#attempts += 1;
     const refused = code === 1008 || code === 4403 || this.#attempts > 3;
-    if (refused) this.#attempts = 3; // the next one that fails was the last for a while
-    // Half to one and a half of what was asked for: a node that stops says goodbye to all at once.
+    if (refused) this.#attempts = 3; // one more failure starts a long pause
+    // Wait 0.5 to 1.5 times as long as asked, because a node that stops says goodbye to all clients at once.
     const wait = Math.max(refused ? SOCKETLESS : backoff(this.#o, this.#attempts), goodbye * (0.5 + this.#o.random()));
     this.#timer = this.#o.setTimeout(() => {
       this.#timer = null;
@@ -467,14 +467,14 @@ class Live {
     this.#drop();
   }
 
-  /** Requests come through again: then sockets may as well, which would be tried much later. */
+  /** Requests work again, so a socket may work too. Try it without the long pause. */
   retry() {
     if (this.#timer === null || this.#attempts < 3) return;
     this.#attempts = 0;
     this.#lost(0);
   }
 
-  /** Begins again at once: the page is back, or another region is asked. */
+  /** Reconnects at once, because the page is back or the region has changed. */
   restart() {
     this.#closed = false;
     this.#drop();
@@ -482,22 +482,22 @@ class Live {
   }
 }
 
-/** The likes of one user, or of nobody in particular, on this page. */
+/** The client for one user, or for an anonymous viewer, on this page. */
 export class Likewise {
   #o;
   #regions;
   #live;
   #posts = new Map();
-  #focus = new Set(); // in the order of their coming
-  #token; // undefined until it is asked for, null where nobody has signed in
+  #focus = new Set(); // oldest first
+  #token; // undefined until it is fetched; null if not signed in
   #renewing = null;
   #session = null;
-  #nodes = null; // their clock: how far it is ahead of `now`, and how far `date` was then
+  #nodes = null; // the nodes' clock: how far it is ahead of `now`, and how far `date` was then
   #readTimer = null;
   #idleTimer = null;
-  #pollAt = 0; // the next poll is not before
+  #pollAt = 0; // the earliest time of the next poll
   #closed = false;
-  #page = new AbortController(); // ends what listens to the page
+  #page = new AbortController(); // removes the page's event listeners
   #windows = null; // the user's other windows of this browser
 
   constructor(options = {}) {
@@ -535,7 +535,7 @@ export class Likewise {
       },
       lost: () => this.#readSoon(this.#inFocus()),
     });
-    // Where a page is rendered on a server there is nobody to ask for.
+    // Code that renders a page on a server needs no nearest region.
     if (o.regions && globalThis.location) this.#regions.rank();
     this.#listenToThePage();
     this.#listenToOtherWindows();
@@ -546,7 +546,7 @@ export class Likewise {
     const on = (target, type, task) => target?.addEventListener?.(type, task, { signal: this.#page.signal });
     on(globalThis, 'pagehide', () => {
       this.flush();
-      this.#live.close(); // a browser does not keep a page with an open socket for the way back
+      this.#live.close(); // an open socket keeps a page out of the back/forward cache
       this.#leaveOtherWindows();
     });
     on(globalThis, 'pageshow', ({ persisted }) => {
@@ -560,7 +560,7 @@ export class Likewise {
       this.flush();
       this.#readAllAgain();
     });
-    // Another device may have tapped while nobody looked.
+    // Another device may have tapped while the page was hidden.
     on(globalThis.document, 'visibilitychange', () => (document.hidden ? this.flush() : this.#readAllAgain()));
   }
 
@@ -580,13 +580,13 @@ export class Likewise {
     this.#windows = null;
   }
 
-  /** Another window or device says what it has made of a like; what stands is asked of a node. */
+  /** Another window or device reports a tap. A node is asked for the current state. */
   #tappedElsewhere(id, liked) {
     const post = this.#posts.get(id);
     if (post && post.acked !== liked && !(post.sending && post.liked === liked)) this.#readAsUserSoon([post]);
   }
 
-  /** The user's last taps, for whichever node is asked next; whoever taps by other means may pass it on. */
+  /** The user's last taps, for the next request to any node. Code that taps by other means may share it. */
   get session() {
     return this.#o.keepSession ? this.#kept('session') : this.#session;
   }
@@ -601,12 +601,12 @@ export class Likewise {
     return this.#regions.current();
   }
 
-  /** What is known of a post now. */
+  /** The current state of a post. */
   state(id) {
     return this.#post(id).state();
   }
 
-  /** Calls the listener with the post's state, now and whenever it changes, until the function that it gives is called. */
+  /** Calls the listener with the post's state, now and after each change, until the returned function is called. */
   watch(id, listener) {
     const post = this.#post(id);
     const mine = (state) => listener(state); // the same function may be given twice
@@ -616,14 +616,14 @@ export class Likewise {
     return () => post.listeners.delete(mine);
   }
 
-  /** Whether somebody looks at the post, so that it is to be followed closely. */
+  /** Sets whether the user looks at the post. A post in focus is updated sooner. */
   focus(id, on = true) {
     const post = this.#post(id);
     this.#focus.delete(post.id);
     if (on && post.isId) this.#focus.add(post.id);
     this.#live.update();
     this.#o.clearTimeout(this.#idleTimer);
-    // Nobody looks any more, perhaps as the buttons have gone over to another client: no socket is left behind.
+    // No post is in focus, perhaps because the buttons moved to another client. Leave no socket open.
     if (!this.#closed && this.#focus.size === 0) this.#idleTimer = this.#o.setTimeout(() => this.#live.restart(), STEADY);
     this.#readSoon([]);
   }
@@ -632,7 +632,7 @@ export class Likewise {
     return [...this.#focus].map((id) => this.#post(id));
   }
 
-  /** Keeps a post in focus while an element can be seen, until the function that it gives is called. */
+  /** Keeps a post in focus while an element is visible, until the returned function is called. */
   observe(element, id) {
     const observer = new IntersectionObserver((seen) => this.focus(id, seen.at(-1).isIntersecting));
     observer.observe(element);
@@ -642,7 +642,7 @@ export class Likewise {
     };
   }
 
-  /** The promises are for the state when nothing is pending any more; `error` says if the tap was taken back. */
+  /** Taps resolve to the post's state when no tap is pending. `error` says if the tap was taken back. */
   like(id) {
     return this.#tap(this.#post(id), true);
   }
@@ -655,12 +655,12 @@ export class Likewise {
     return this.#tap(this.#post(id), !this.#post(id).seen);
   }
 
-  /** Sends now what waits for a second thought or for its next trial. */
+  /** Sends all waiting taps and retries now. */
   flush() {
     for (const post of this.#posts.values()) if (post.timer !== null) this.#deliver(post);
   }
 
-  /** Sends what is left, and stops. */
+  /** Sends the pending taps, and stops. */
   close() {
     this.flush();
     this.#closed = true;
@@ -683,10 +683,10 @@ export class Likewise {
   #tap(post, liked) {
     if (!post.isId) return Promise.resolve(post.state());
     const done = new Promise((resolve) => post.waiters.push(resolve));
-    post.shown = liked; // it is no news to the person
+    post.shown = liked; // the user expects this change
     post.turnedAt = -Infinity;
     if (liked !== (post.tap ?? { liked: post.acked }).liked || (post.unsure && !post.tap)) {
-      // The key is of this touch of a finger, not of what it touched: or like, unlike, like would be two taps.
+      // Each tap has its own key. With a key for post and action, "like, unlike, like" would be only two taps.
       const nonce = crypto.getRandomValues(new Uint8Array(16));
       const key = Array.from(nonce, (byte) => byte.toString(16).padStart(2, '0')).join('');
       post.tap = { liked, key, attempts: 0, ...this.#moment() };
@@ -703,20 +703,20 @@ export class Likewise {
     post.timer = this.#closed ? null : this.#o.setTimeout(() => this.#deliver(post), ms);
   }
 
-  /** Nothing is awaited before the request is out, or it would not go out when the page goes away. */
+  /** Awaits nothing before the request is sent. Otherwise a closing page would not send it. */
   async #deliver(post) {
     this.#o.clearTimeout(post.timer);
     post.timer = null;
     const { tap } = post;
-    if (!tap || post.sending) return; // the answer to what is sent looks after the latest
-    if (tap.liked === post.acked && !post.unsure) return this.#settle(post, null); // there and back again
+    if (!tap || post.sending) return; // the latest tap is sent after the answer
+    if (tap.liked === post.acked && !post.unsure) return this.#settle(post, null); // the taps cancel out
     const age = Math.max(0, Math.round(this.#o.now() - tap.at));
     if (age > DAY) return this.#settle(post, { title: 'No region took the tap within a day.' });
     const wait = this.#regions.waitMs();
     if (wait > 0) return this.#arm(post, wait + backoff(this.#o, tap.attempts + 1));
     post.sending = true;
     const headers = { 'Idempotency-Key': tap.key };
-    // A retry is of the time when the finger touched, not of when the network let it through.
+    // A retry keeps the time at which the user tapped.
     if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${age}`;
     if (tap.time) headers['Likewise-Tap-Time'] = `${tap.time}`;
     // Not in the path: a proxy may decode a slash there.
@@ -728,14 +728,14 @@ export class Likewise {
     const latest = tap === post.tap;
     if (answer?.awaitsKey) tap.keylessAt ??= this.#o.now();
     if (!answer || (isTransient(answer) && !(this.#o.now() - tap.keylessAt > KEY_WAIT))) {
-      post.unsure ||= ![401, 429].includes(answer?.status); // which say that nothing happened
+      post.unsure ||= ![401, 429].includes(answer?.status); // these two mean that nothing happened
       tap.attempts += 1;
       if (latest) this.#arm(post, this.#regions.waitMs() + backoff(this.#o, tap.attempts));
     } else if (answer.status < 300) {
       post.unsure = false;
       post.answers += 1;
-      post.acked = answer.body.current ?? answer.body.liked; // what stands: this tap, or a later one
-      post.ahead = answer.body.superseded === true; // by what this region may not have heard of
+      post.acked = answer.body.current ?? answer.body.liked; // the result of this tap, or of a later one
+      post.ahead = answer.body.superseded === true; // this region may not have the newer tap yet
       post.hear(answer.body);
       post.dueAt = Math.max(post.dueAt, this.#o.now() + this.#o.livePollMs); // caches may not know of it yet
       this.#windows?.postMessage({ post: post.id, liked: post.acked, session: this.session });
@@ -745,13 +745,13 @@ export class Likewise {
       this.#settle(post, answer.body);
     }
     if (latest) return;
-    // A tap that came meanwhile is younger than whatever became of this one.
+    // A tap that came meanwhile replaces the outcome of this one.
     Object.assign(post.tap, this.#moment());
     if (post.timer === null) this.#deliver(post);
     post.emit();
   }
 
-  /** Now, by the clock for ages, and by that of the nodes where it is known: a machine that sleeps stops the first. */
+  /** The time by the clock for ages, and by the nodes' clock if known. The first stops while the machine sleeps. */
   #moment() {
     const [at, date] = [this.#o.now(), this.#o.date()];
     const isKnown = this.#nodes && Math.abs(date - at - this.#nodes.date) < CLOCK_STEP;
@@ -763,7 +763,7 @@ export class Likewise {
     post.error = error;
     this.#keepTap(post);
     if (error && post.unsure) {
-      // An earlier trial may have come through; a node can say.
+      // An earlier attempt may have succeeded, so ask a node.
       post.unsure = post.known = false;
       this.#readSoon([post]);
     }
@@ -812,7 +812,7 @@ export class Likewise {
     return [...this.#posts.values()].filter(isReadable);
   }
 
-  /** These posts are due; the timer is set for whichever is due first. */
+  /** Marks these posts as due, and sets the timer for the next read. */
   #readSoon(posts, ms = 0) {
     for (const post of posts) post.dueAt = this.#o.now() + ms;
     this.#o.clearTimeout(this.#readTimer);
@@ -831,17 +831,17 @@ export class Likewise {
   }
 
   #readAllAgain() {
-    if (typeof this.#o.token === 'function') this.#token ??= undefined; // somebody may have signed in
+    if (typeof this.#o.token === 'function') this.#token ??= undefined; // the user may have signed in
     this.#readAsUserSoon([...this.#posts.values()]);
   }
 
   /**
-   * What the user likes, and counts that not everybody sees, are read as the user, many in one request. All else is
-   * polled as nobody in particular, one by one: such answers come out of caches and cost little while nothing changes,
-   * as with `no-cache` the browser sends the ETag of its own copy, without a preflight.
+   * Reads the user's likes and private counts as the user, many in one request. Polls all other counts anonymously, one
+   * by one, so that caches can answer. That is cheap while nothing changes: with `no-cache` the browser sends the ETag
+   * of its own copy, without a preflight.
    */
   #read() {
-    if (globalThis.document?.hidden) return; // until somebody looks
+    if (globalThis.document?.hidden) return; // until the page is visible
     const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#o.now()).sort((a, b) => a.dueAt - b.dueAt);
     const asUser = ({ id, known, hidden, own, ahead }) => !known || hidden || own || ahead || isUnfitForPaths(id);
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // and a comma
@@ -864,7 +864,7 @@ export class Likewise {
       const isLatest = post.epoch === before.epoch;
       const isAhead = news.by_session === true;
       if (isLatest || (isAfterTaps && (isAhead || post.ahead))) post.hear(news);
-      // What the socket told meanwhile was left out, so only an answer that nothing has overtaken ends that.
+      // Counts from the socket were ignored meanwhile. So only an answer that is not stale ends that.
       post.ahead = isAhead || (post.ahead && !isLatest);
       post.known = (isSure || post.misses >= tries) && post.doubts === before.doubts;
       if (!post.known) post.emit();
@@ -873,9 +873,9 @@ export class Likewise {
   }
 
   /**
-   * As the user by POST: no cache answers for somebody else, a comma in an id is no matter, and a browser asks once whether
-   * it may. Where nobody has signed in, or the token is refused, it is what everybody may see; `tries` is how often it is
-   * worth to ask again for what the user likes.
+   * Reads as the user by POST: no cache mixes up users, ids may contain commas, and the browser needs only one
+   * preflight. Reads anonymously if the user is not signed in or the token is refused. `tries` then says how often to
+   * ask again for the user's likes.
    */
   async #askPage(ids) {
     const isAnswer = ({ posts }) => isObject(posts);
@@ -904,8 +904,8 @@ export class Likewise {
   }
 
   /**
-   * Waits for a read of these posts; what comes under way is younger than what it brings. `take` gives whether there
-   * was anything about a post: one that is missing has been read in vain, and hinders no other.
+   * Waits for a read of these posts. Data that arrives meanwhile is newer than its answer. `take` returns whether the
+   * answer had the post. A missing post counts as a failed read, and does not affect the others.
    */
   async #reading(posts, asked, take) {
     const before = posts.map(({ epoch, answers, doubts }) => ({ epoch, answers, doubts }));
@@ -928,7 +928,7 @@ export class Likewise {
 
   // ---- Requests
 
-  /** Asks the current region; again with a new token if the old one is refused, and without a session that is damaged. */
+  /** Asks the current region. Retries with a new token if the token is refused, or without a damaged session. */
   async #ask(method, path, { asUser = true, ...init } = {}) {
     const isRenewed = asUser && typeof this.#o.token === 'function';
     if (isRenewed && !this.#token) await this.#renew();
@@ -939,13 +939,13 @@ export class Likewise {
     return this.#fetch(method, path, asUser, init);
   }
 
-  /** Asks the page for a token, once for all that wait for it. */
+  /** Asks the page for a token, once for all waiting requests. */
   #renew() {
     const renew = async () => {
       const before = this.#token;
       this.#token = (await this.#o.token()) || null;
       if (before !== null || this.#token === null) return;
-      this.#readAllAgain(); // somebody has signed in
+      this.#readAllAgain(); // the user has signed in
       this.#live.update();
     };
     this.#renewing ??= renew().finally(() => { this.#renewing = null; });
@@ -959,7 +959,7 @@ export class Likewise {
     const { status, headers: said, body } = await timed(this.#o, async (signal) => {
       const answer = await this.#o.fetch(base + path, { ...init, method, headers, signal });
       const json = await answer.json().catch(() => null);
-      // A yes that was cut off is none, nor is one that says something else than it should.
+      // A success with a truncated or unexpected body is a failure.
       if (answer.ok && !(isObject(json) && isAnswer(json))) throw new TypeError(`${path}: not an answer as documented`);
       return { status: answer.status, headers: answer.headers, body: isObject(json) ? json : {} };
     }).catch((e) => {
@@ -970,9 +970,9 @@ export class Likewise {
     const wait = asWait(said.get('Retry-After') * 1_000);
     if (status >= 500) this.#regions.failed(base, wait);
     else if (this.#regions.answered(base)) this.#live.retry();
-    // That is no reason to bother another region.
+    // That is no reason to move to another region.
     if (status === 429) this.#regions.leaveAlone(base, wait);
-    // Whole seconds, and old where a cache answers. Rather too late, as a tap must not look older than it is.
+    // `Date` has whole seconds, and is old in a cached answer. Round up, so that no tap looks too old.
     const time = asUser ? Date.parse(said.get('Date')) : NaN;
     if (time) this.#nodes = { ahead: time + 1_000 - sentAt, date: date - sentAt };
     return { status, body, awaitsKey: status === 401 && wait > 0 };
@@ -982,7 +982,7 @@ export class Likewise {
     const { session } = this;
     const headers = session ? { 'Likewise-Session': session } : {};
     if (this.#token) headers.Authorization = `Bearer ${this.#token}`;
-    // To a browser headers are bytes; to a node they are UTF-8.
+    // A browser sends headers as bytes, and a node reads them as UTF-8.
     else if (this.#o.token === null && this.#o.user !== null) headers['X-User-Id'] = String.fromCharCode(...new TextEncoder().encode(this.#o.user));
     return headers;
   }
@@ -991,7 +991,7 @@ export class Likewise {
   async #socketAddress() {
     const { token, user } = this.#o;
     if (this.#token === undefined) await this.#renew();
-    if (token !== null && !this.#token) return null; // nodes that know tokens have no sockets for nobody
+    if (token !== null && !this.#token) return null; // nodes with tokens refuse anonymous sockets
     const url = `${this.region.replace(/^http/, 'ws')}/v1/live`;
     if (token === null) return [user === null ? url : `${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
     const encoded = btoa(this.#token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
@@ -1001,7 +1001,7 @@ export class Likewise {
 
 const shown = new WeakMap(); // by element: {target, count, frame}
 
-/** Writes a state's count into an element; a change runs up or down to it, unless the viewer wants no motion. */
+/** Writes a state's count into an element. Animates a change, unless the viewer wants reduced motion. */
 export function showCount(element, { count, display }, { durationMs = 400 } = {}) {
   const before = shown.get(element);
   if (before?.target === count) return;
@@ -1033,9 +1033,9 @@ button:focus-visible { outline: 2px solid }
 const usualLabel = ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`);
 
 /**
- * Defines `<like-button post="…">`: a button that says whether it is pressed, with the count in its name. Its parts
- * `button`, `heart` and `count` can be styled; `likewise-refused` with the problem says that a tap was taken back. Called
- * again, the buttons that are there go over to the new client.
+ * Defines `<like-button post="…">`: a toggle button with the count in its name. Its parts `button`, `heart` and `count`
+ * can be styled. If a tap is taken back, it fires `likewise-refused` with the problem. Another call moves the existing
+ * buttons to the new client.
  */
 export function defineLikeButton(client, { name = 'like-button', label = usualLabel } = {}) {
   if (!globalThis.customElements) return; // the page is rendered on a server, and runs this again in a browser
@@ -1079,7 +1079,7 @@ export function defineLikeButton(client, { name = 'like-button', label = usualLa
     }
 
     connectedCallback() {
-      this.disconnectedCallback(); // the attribute comes first when the element was there before this module
+      this.disconnectedCallback(); // the attribute comes first if the element existed before this module
       inPage.add(this);
       const post = this.getAttribute('post');
       if (post) this.#stop = [client.watch(post, (state) => this.#show(state)), client.observe(this, post)];

@@ -1,20 +1,20 @@
-// This page's own book of the taps that it made. No count of any node goes in: it is what verdicts are held against.
+// The list of the taps that this page made. Verdicts compare the nodes with it, so it uses no count of a node.
 
 /** The taps on one post. */
 class Book {
   #first = new Map();
   #last = new Map();
-  /** Acknowledged. */
+  /** The number of acknowledged taps. */
   taps = 0;
-  /** Not acknowledged: refused, which changes nothing, or unanswered, which may. */
+  /** Taps that were not acknowledged. A refused tap changes nothing. An unanswered tap may count. */
   refused = 0;
   unknown = 0;
-  /** Acknowledged, and they changed what was known where they were taken. */
+  /** Acknowledged taps that changed a like in the region that took them. */
   transitions = 0;
-  /** What those come to where each is counted once and never looked at again. */
+  /** The sum of these changes, without corrections. */
   #plain = 0;
 
-  /** An answer, as it came. Versions are ordered as texts. */
+  /** Records the answer to a tap. Versions are compared as text. */
   acknowledged(user, like, answer) {
     this.taps++;
     if (!this.#first.has(user)) this.#first.set(user, answer.changed ? !like : like);
@@ -35,12 +35,12 @@ class Book {
     return [...this.#last.keys()];
   }
 
-  /** Who likes it, by each user's last tap. */
+  /** The users whose last tap is a like. */
   likers() {
     return new Set(this.users().filter((user) => this.#last.get(user).liked));
   }
 
-  /** By how much a PN counter without corrections is wrong after these taps, once all have heard of all. */
+  /** The error of a PN counter without corrections, when all regions have received these taps. */
   plainError() {
     let net = 0;
     for (const [user, last] of this.#last) net += (last.liked ? 1 : 0) - (this.#first.get(user) ? 1 : 0);
@@ -50,7 +50,7 @@ class Book {
 
 const books = new Map();
 
-/** The book of a post. */
+/** The taps that this page made on a post. */
 export function bookOf(post) {
   if (!books.has(post)) books.set(post, new Book());
   return books.get(post);

@@ -1,4 +1,4 @@
-// What can be done to nodes: taps and faults. Each says what it did as a command, for the line at the foot of the page.
+// Actions on nodes: taps and faults. Each action reports its command for the line at the bottom of the page.
 import { bookOf } from "./book.js";
 import { curl, id, quoted } from "./net.js";
 import { look } from "./look.js";
@@ -7,7 +7,7 @@ import { changed, model, node } from "./state.js";
 const told = [];
 let story = null;
 
-/** Is told of each thing done: what it took, one after the other, each { curl, cli }. */
+/** Calls the listener after each action, with its commands in order. Each command is { curl, cli }. */
 export const onDone = (listener) => told.push(listener);
 
 function say(...steps) {
@@ -15,7 +15,7 @@ function say(...steps) {
   told.forEach((listener) => listener(story ?? steps));
 }
 
-/** From here on what is done is told with all that was done before it, until the function that this returns is called. */
+/** Reports the commands of all following actions as one list, until the returned function is called. */
 export function beginStory() {
   const mine = [];
   story = mine;
@@ -64,7 +64,7 @@ function words(fault) {
   return line;
 }
 
-/** Taps, and writes the answer into this page's book. Rejected if it was not acknowledged. */
+/** Sends a tap and records the answer. Rejects if the tap was not acknowledged. */
 export async function tap(region, post, user, like) {
   const path = `/v1/posts/${id(post)}/likes`;
   try {
@@ -77,7 +77,7 @@ export async function tap(region, post, user, like) {
   }
 }
 
-/** A finger on a heart. */
+/** Handles a click on a heart. */
 export async function press(region, user) {
   const like = !model.live[region].liked[user];
   say(commands.tap(region, model.post, user, like));
@@ -87,7 +87,7 @@ export async function press(region, user) {
   await look();
 }
 
-/** Puts a fault on the link of a region to a peer; none heals it, on both ends. */
+/** Puts a fault on the link from a region to a peer. Without a fault, heals both ends of the link. */
 export async function setLink(region, peer, fault) {
   say(...linkCommands(region, [peer], fault));
   await put(region, peer, fault);
@@ -110,7 +110,7 @@ function put(region, peer, fault) {
 const othersOf = (region) => model.regions.filter((other) => other !== region);
 const CUT = { direction: "both", state: "cut" };
 
-/** Cuts a region off from all others: what is cut from one only is relayed. */
+/** Cuts a region off from all others. If only one link were cut, a third region would relay the records. */
 export async function cutOffRegion(region, forMs) {
   const fault = forMs ? { ...CUT, for_ms: forMs } : CUT;
   const others = othersOf(region);
@@ -138,7 +138,7 @@ export async function setDisk(region, fault) {
   await look(region);
 }
 
-/** Takes back all that was put on a region, and says nothing of it: most times there is nothing left to take back. */
+/** Removes all faults of a region. Reports no command, because usually no fault is left. */
 export async function restore(region) {
   const heals = othersOf(region).map((other) => put(region, other, null));
   await Promise.allSettled([
@@ -149,7 +149,7 @@ export async function restore(region) {
   await look();
 }
 
-/** Audits one post in a region, and waits until it is over. */
+/** Audits one post in a region, and waits for the result. */
 export async function audit(region, post) {
   say(commands.audit(region, post));
   const begun = performance.now();

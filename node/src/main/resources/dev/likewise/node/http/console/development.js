@@ -69,6 +69,6 @@ export async function begin() {
     showTimeline();
     showRain();
   });
-  // Clocks run although nothing comes.
+  // Times on the page must advance even if no answer arrives.
   setInterval(changed, 1000);
 }

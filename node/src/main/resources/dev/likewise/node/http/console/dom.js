@@ -1,4 +1,4 @@
-// Making and changing elements, and writing numbers.
+// Helpers that create and change elements, and format numbers.
 
 const SVG = "http://www.w3.org/2000/svg";
 
@@ -27,7 +27,7 @@ export function svg(tag, props = {}, ...children) {
   return element;
 }
 
-/** Changes what is there only if it is another: a selection, a focus and a screen reader are left in peace. */
+/** Sets the text only if it differs, so that selection, focus and screen readers are not disturbed. */
 export function text(element, value) {
   if (element.textContent !== value) element.textContent = value;
 }
@@ -36,7 +36,7 @@ export function attribute(element, name, value) {
   if (element.getAttribute(name) !== String(value)) element.setAttribute(name, value);
 }
 
-/** Makes the rows of a table body be these: arrays of texts or of { text, className, title, node }. */
+/** Sets the rows of a table body. A row is an array of texts or of { text, className, title, node }. */
 export function fill(body, rows) {
   const heads = body.parentElement?.tHead?.rows[0]?.cells ?? [];
   while (body.rows.length > rows.length) body.deleteRow(-1);
@@ -58,17 +58,17 @@ export function fill(body, rows) {
         if (td.firstChild !== cell.node) td.replaceChildren(cell.node);
       } else text(td, String(cell.text ?? ""));
       attribute(td, "class", cell.className ?? "");
-      // For narrow screens, where a row is a list and has no head above it.
+      // Narrow screens show a row as a list, without the table's header.
       if (heads[c]?.textContent) attribute(td, "data-head", heads[c].textContent);
       attribute(td, "title", cell.title ?? "");
     });
   });
 }
 
-/** Columns that a narrow screen has no room for beside each other. */
+/** A table with more columns does not fit on a narrow screen. */
 const MANY = 3;
 
-/** A table without rows. A caption that begins with ~ is for screen readers only, a head that does is over words. */
+/** An empty table. A leading ~ marks a caption as only for screen readers, and a header as that of a text column. */
 export function table(caption, heads) {
   const body = h("tbody");
   const row = h("tr", {}, ...heads.map((head) => h("th", { scope: "col", className: head.startsWith("~") ? "words" : "", text: head.replace("~", "") })));
@@ -77,12 +77,12 @@ export function table(caption, heads) {
 }
 
 const grouped = new Intl.NumberFormat("en");
-// Adding 0 makes 0 of -0.
+// Adding 0 turns -0 into 0.
 export const number = (n) => grouped.format(n + 0).replace("-", "\u2212");
 export const signed = (n) => (n > 0 ? "+" : "") + number(n);
 export const plural = (n, one, many = one + "s") => number(n) + "\u00a0" + (n === 1 ? one : many);
 
-/** A time that has passed: 38 ms, 1.2 s, 00:45. */
+/** Formats a duration: 38 ms, 1.2 s, 00:45. */
 export function lasted(ms) {
   if (ms < 1000) return Math.round(ms) + "\u00a0ms";
   return ms < 10000 ? (ms / 1000).toFixed(1) + "\u00a0s" : clock(ms);
@@ -108,10 +108,10 @@ export function hash(words) {
   return (value ^ (value >>> 13)) >>> 0;
 }
 
-/** A colour for a state: any hue, and as dark everywhere that white can be read on it. */
+/** A colour for a state. The hue varies. It is always dark enough for white text. */
 export const hue = (fingerprint) => (parseInt(fingerprint, 16) * 137.508) % 360;
 
-/** Makes Enter take what was typed and Esc what was there before. Both leave the field, so that keys are keys again. */
+/** Enter accepts the input, Esc restores the old value. Both leave the field, so that shortcuts work again. */
 export function leaves(input, before) {
   input.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" && event.key !== "Escape") return;
@@ -121,7 +121,7 @@ export function leaves(input, before) {
   });
 }
 
-/** Buttons that copy a control as a command. Both are functions, asked when they are pressed. */
+/** Buttons that copy an action as a command. The commands are computed when a button is pressed. */
 export function copies(curl, cli) {
   const button = (name, command) =>
     h("button", {
@@ -138,5 +138,5 @@ export function copies(curl, cli) {
   return h("span", { className: "copies" }, curl ? button("curl", curl) : null, cli ? button("CLI", cli) : null);
 }
 
-/** Whether things may move. */
+/** Whether the user wants reduced motion. */
 export const still = matchMedia("(prefers-reduced-motion: reduce)");

@@ -43,7 +43,7 @@ export function makeExplain() {
   );
 }
 
-/** The user may come from the fragment. */
+/** The URL fragment can name the user. */
 export function showExplain() {
   const user = model.user || PEOPLE[0];
   if (document.activeElement === input || input.value === user) return;

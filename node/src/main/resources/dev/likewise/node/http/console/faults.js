@@ -6,7 +6,7 @@ import { model, PEOPLE } from "./state.js";
 let panel;
 let open = null;
 
-/** To stand in whatever has the buttons that open it. */
+/** Add this element to the container of the buttons that open the panel. */
 export function makeFaults() {
   panel = h("div", { className: "panel", hidden: true, role: "dialog" });
   addEventListener("keydown", (event) => {
@@ -18,7 +18,7 @@ export function makeFaults() {
   return panel;
 }
 
-/** Opens it at a button, or closes it if it is open there. */
+/** Opens the panel at a button, or closes it if it is already open there. */
 export function showFaults(key, content, by) {
   if (open?.key === key) return close();
   open = { key, by };

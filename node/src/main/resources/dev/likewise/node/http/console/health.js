@@ -1,6 +1,6 @@
-// Whether a node is as it should be: rows named like the alerts that look after the same, so that one finds one's way from the
-// other. The bounds are those of docker/prometheus/rules/likewise.yml, without the time for which they have to hold, but for views:
-// the node itself calls a region behind after 5 s, and nobody is woken before 10.
+// The health of a node. Each row has the name of the alert that checks the same thing. The limits are those of
+// docker/prometheus/rules/likewise.yml, without the waiting times. Stale views are the exception: the node reports a
+// region as behind after 5 s, and the alert's limit is 10 s.
 import { bytes, fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { id } from "./net.js";
 import { advice, runbook } from "./runbooks.js";
@@ -14,7 +14,7 @@ const DAY_SECONDS = 86400;
 const SHARD_TIMES_MAX = 3;
 const SHARD_TAPS_MIN = 10;
 
-/** @param node asked for audits */
+/** @param node the node that runs audits */
 export function makeHealth(node) {
   const checks = table("~Health", ["Alert", "~Now", "", "~What to do"]);
   checks.element.classList.add("checks");
@@ -27,10 +27,10 @@ export function makeHealth(node) {
   };
 }
 
-/** What is bad comes first, then what is not known. */
+/** Failed checks come first, then checks without a result. */
 const badness = ({ bad }) => (bad ? 2 : bad === undefined ? 1 : 0);
 
-/** By runbook: a link to it, and what it says that has to be done. They are made once, so that a focus stays. */
+/** For each runbook: its link and its advice. The elements are created once, so that they keep the focus. */
 const links = new Map();
 const advices = new Map();
 const once = (made, key, make) => made.get(key) ?? made.set(key, make()).get(key);
@@ -46,7 +46,7 @@ function cells({ alert, now, bad, page = alert.toLowerCase() }) {
   ];
 }
 
-/** Sentences of the node that say themselves what has to be done. */
+/** The node's warnings. Each one says what to do. */
 function warnings(status) {
   return status.warnings.map((warning) => ({ alert: "Warning", now: warning, bad: true, page: "" }));
 }
@@ -73,7 +73,7 @@ function ofMetrics(metrics) {
   return [shedding(metrics), logs(metrics), disk(metrics), digests(metrics), shards(metrics), sync(metrics), certificates(metrics), files(metrics), backup(metrics)];
 }
 
-/** What clients ask for too often is their own affair. */
+/** Ignores rate limits: a client that calls too often is no problem of the node. */
 function shedding(metrics) {
   const reasons = metrics
     .all("likewise_shed_total")
@@ -156,12 +156,12 @@ function shards(metrics) {
   const all = rates.reduce((sum, rate) => sum + rate, 0);
   return {
     alert: "LikewiseShardImbalance",
-    now: `${most.toFixed(1)} taps a second in the busiest shard, ${median.toFixed(1)} in the middle one`,
+    now: `${most.toFixed(1)} taps a second in the busiest shard, ${median.toFixed(1)} in the median shard`,
     bad: all > SHARD_TAPS_MIN && most > SHARD_TIMES_MAX * median,
   };
 }
 
-/** No alert looks at it: it is what the error budget of taps hangs on. */
+/** No alert checks the sync time, but the error budget of taps depends on it. */
 function sync(metrics) {
   const p99 = metrics.quantile("likewise_sync_duration_seconds", 0.99);
   return {

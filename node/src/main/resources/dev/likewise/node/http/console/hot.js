@@ -1,4 +1,4 @@
-// What is tapped most on a node, and what becomes of taps.
+// The posts with the most taps on a node, and the outcomes of taps.
 import { fill, h, number, table } from "./dom.js";
 
 const OUTCOMES = {
@@ -7,7 +7,7 @@ const OUTCOMES = {
   replayed: "repeated, same answer",
   superseded: "came too late",
   refused: "refused",
-  shed: "refused, too much to do",
+  shed: "refused, node overloaded",
 };
 const TAPS = "likewise_taps_total";
 
@@ -15,8 +15,8 @@ const perSecond = (rate) => (rate === undefined ? "\u2026" : number(Math.round(r
 
 export function makeHot() {
   const posts = table("Posts tapped most on this node", ["Post", "Taps a second"]);
-  const taps = table("What became of taps in the last minute", ["A second", "Likes", "Unlikes"]);
-  const besides = table("Changes of counts in the last minute", ["~", "A second"]);
+  const taps = table("Outcomes of taps in the last minute", ["Per second", "Likes", "Unlikes"]);
+  const besides = table("Changes of counts in the last minute", ["~", "Per second"]);
   return {
     element: h("div", { className: "scroll" }, posts.element, taps.element, besides.element),
     show(top, metrics) {

@@ -1,4 +1,4 @@
-// Who says what about whose column, what that adds up to, and what follows from the likes themselves.
+// Shows the columns that each region has, their sum, and the number of likes for comparison.
 import { bookOf } from "./book.js";
 import { attribute, copies, fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { audit, commands } from "./control.js";
@@ -12,7 +12,7 @@ let auditButton;
 let auditSaid;
 
 export function makeLedger() {
-  matrix = table("What each region knows of each column: P \u2212 N (moves not heard of yet)", ["says"]);
+  matrix = table("The columns in each region: P \u2212 N (changes not received yet)", ["seen by"]);
   matrix.row.append(...[...model.regions, "sum", "serves"].map((head) => h("th", { scope: "col", text: head })));
   matrix.element.classList.add("matrix");
   sums = h("tbody");
@@ -80,7 +80,7 @@ function row(now, region) {
     const column = vector.regions[owner] ?? { likes: 0, unlikes: 0, net: 0 };
     const own = now.of[owner]?.vector?.regions[owner];
     const titleWords = `P ${number(column.likes)}, N ${number(column.unlikes)}, as ${region} knows it`;
-    // Whether something is missing only another region can say; who looks from one does not know.
+    // One region alone cannot know which changes it is missing.
     const missing = own && model.from === "all" ? own.likes + own.unlikes - column.likes - column.unlikes : 0;
     if (missing <= 0) return { text: number(column.net), title: titleWords, className: owner === region ? "self" : "" };
     return {
@@ -100,14 +100,17 @@ function additions(now) {
   if (!members) return [...rows, [`Live likes, in ${region}`, "not read yet", ""]];
   const [sign, kind, why] = comparison(members, vector.raw);
   rows.push([
-    { text: `Live likes, as ${region} lists them`, title: "Counted from the list of members, each few seconds" },
+    { text: `Live likes, as ${region} lists them`, title: "Counted from the list of members, every few seconds" },
     (members.whole ? "" : "more than ") + number(members.size),
     { text: sign, className: "sign " + kind, title: why },
   ]);
   return rows;
 }
 
-/** The list against the sum of the columns, if that stood still while the list was read; which may be seconds ago. */
+/**
+ * Compares the list with the sum of the columns, if the sum did not change while the list was read. That may be seconds
+ * ago.
+ */
 function comparison({ whole, size, before, after }, now) {
   if (!whole) return ["", "", "Too many to read again and again. An audit reads all of them"];
   if (before !== after) return ["\u2026", "busy", `Taps arrived while the list was read: the sum was ${number(before)}, then ${number(after)}`];
@@ -117,8 +120,8 @@ function comparison({ whole, size, before, after }, now) {
 }
 
 /**
- * A PN counter that counts each tap where it is taken and never looks back. Only taps of this page are known to be taps; what
- * others did is in the columns with its corrections, and cannot be told apart there.
+ * What a PN counter without corrections would show. Uses only the taps of this page: the columns mix the taps of other
+ * clients with their corrections.
  */
 function plain(now) {
   const book = bookOf(model.post);
@@ -130,7 +133,7 @@ function plain(now) {
   }
   const error = book.plainError();
   const met = agreement(now).same;
-  // From columns that differ no count follows that all would come to; by how much it would be off is in the book.
+  // While the columns differ, the final count is unknown. The error is known from this page's taps.
   const value = met ? `${number(vector.count + error)} (${signed(error)})` : "not known";
   const taps = `by the ${plural(book.taps, "tap")} made on this page`;
   const after = met ? `${error ? "for ever" : "the same"}, ${taps}` : `while regions differ; ${error ? "off by " + signed(error) : "not off so far"}, ${taps}`;

@@ -1,7 +1,7 @@
-// What the regions' words come to, taken together: links, cuts, agreement.
+// Combines the answers of all regions: links, cuts, agreement.
 import { model } from "./state.js";
 
-/** What a direction suffers, by the faults on both of its ends. */
+/** The faults of one direction, combined from both ends of the link. */
 function direction(of, from, to) {
   const out = (of[from]?.faults?.[to] ?? []).filter((fault) => fault.direction !== "in");
   const into = (of[to]?.faults?.[from] ?? []).filter((fault) => fault.direction !== "out");
@@ -34,7 +34,7 @@ export function links(now) {
         half: there.cut !== back.cut,
         down: down && Boolean(now.of[a]?.peers),
         since: since === Infinity ? null : since,
-        /** How old what each knows of the other is, in ms; the older one. */
+        /** The age of the data that two regions have of each other, in ms. Returns the larger age. */
         lag: Math.max(now.of[a]?.vector?.lag_ms[b] ?? 0, now.of[b]?.vector?.lag_ms[a] ?? 0),
         relay: null,
       });
@@ -44,16 +44,16 @@ export function links(now) {
   return found;
 }
 
-/** How many moves of a region's own column another one has not heard of. */
+/** How many changes of a region's own column another region has not received. */
 function missing(now, region, of) {
   const moves = (column) => (column ? column.likes + column.unlikes : 0);
   return moves(now.of[of]?.vector?.regions[of]) - moves(now.of[region]?.vector?.regions[of]);
 }
 
-/** A few are under way at any time; more are not. */
+/** A few changes are always on their way. More than that is not normal. */
 const UNDER_WAY = 5;
 
-/** Through whom two regions hear of each other that cannot hear each other: there is a way, and they are not apart. */
+/** The region that relays between two regions whose link is cut: a path exists, and their data keeps up. */
 function relayOf(link, all, now) {
   if (!(link.cut || link.half || link.down)) return null;
   if (missing(now, link.a, link.b) > UNDER_WAY || missing(now, link.b, link.a) > UNDER_WAY) return null;
@@ -61,7 +61,7 @@ function relayOf(link, all, now) {
   return model.regions.find((c) => c !== link.a && c !== link.b && open(c, link.a) && open(c, link.b)) ?? null;
 }
 
-/** Regions that hear of nobody and of whom nobody hears, with since when. */
+/** The regions that are cut off in both directions, and since when. */
 export function cutOff(now) {
   const all = links(now);
   return model.regions.flatMap((region) => {
@@ -71,7 +71,7 @@ export function cutOff(now) {
   });
 }
 
-/** Whether those that answer count the same, and show the same. */
+/** Whether the regions that answer have the same columns and show the same count. */
 export function agreement(now) {
   const heard = model.regions.filter((region) => now.of[region]?.vector && !now.of[region].down);
   const counts = heard.map((region) => now.of[region].vector.count);

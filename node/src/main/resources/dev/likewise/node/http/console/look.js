@@ -1,17 +1,17 @@
-// Asking the nodes, as long as somebody looks.
+// Polls the nodes while the page is visible.
 import { hash } from "./dom.js";
 import { agreement, links } from "./links.js";
 import { lookAtMembers } from "./members.js";
 import { reach, id } from "./net.js";
 import { changed, follow, know, model, moment, node, note, PEOPLE } from "./state.js";
 
-/** Where there is nothing to see nobody asks; who does not answer is asked less often. */
+/** A hidden page does not poll. A node that does not answer is polled less often. */
 const WAIT_MS_MAX = 8000;
 const LOOK_MS = 500;
 const QUICK_MS = 120;
 const KEPT_MS = 120_000;
 
-/** Does something again and again, while the page is seen. */
+/** Repeats an action while the page is visible. */
 export function every(period, task) {
   let failures = 0;
   const turn = async () => {
@@ -67,14 +67,14 @@ async function lookAtPost(region) {
   }
 }
 
-/** Of the columns alone: the same for nodes that count the same. */
+/** A hash of the columns only. It is equal on nodes that count the same. */
 function fingerprintOf(vector) {
   const columns = Object.values(vector.regions).flatMap((region) => Object.entries(region.replicas));
   const words = columns.map(([replica, column]) => `${replica} ${column.likes} ${column.unlikes}`).sort();
   return (hash(words.join("\n")) & 0xffff).toString(16).padStart(4, "0");
 }
 
-/** How often a region's own column moved, in the last half minute. */
+/** How often a region's own column changed in the last half minute. */
 function moves(before, region, vector, at) {
   const own = vector.regions[region] ?? { likes: 0, unlikes: 0 };
   const all = own.likes + own.unlikes;
@@ -119,7 +119,7 @@ async function lookAtPeople(region) {
   know(region, { liked: Object.fromEntries(PEOPLE.map((user, i) => [user, answers[i].posts[post].liked])) });
 }
 
-/** Looks again at once, and more often for a while: something was changed. */
+/** After a change: polls at once, and more often for a while. */
 export function look(region) {
   model.quickUntil = Date.now() + 3000;
   const regions = region ? [region] : model.regions;
@@ -153,9 +153,9 @@ function noteCuts() {
   }
 }
 
-/** Says once after a heal how long it took until all counted the same. */
+/** Reports once after a heal how long the regions took to agree. */
 function settled() {
   if (!healing || model.cuts.size > 0 || !agreement(moment()).same) return;
-  note("counts met within " + Math.max(0.1, (Date.now() - healing.since) / 1000).toFixed(1) + " s of the heal");
+  note("counts agreed within " + Math.max(0.1, (Date.now() - healing.since) / 1000).toFixed(1) + " s of the heal");
   healing = null;
 }

@@ -1,4 +1,4 @@
-// Which page this is says the port that it came from; only what that page is made of is loaded.
+// The port that served the page decides its mode. Only the modules of that mode are loaded.
 import { h } from "./dom.js";
 
 const { mode } = document.documentElement.dataset;

@@ -1,13 +1,13 @@
-// Who likes a post, as a region lists it.
+// The users who like a post, as one region lists them.
 import { id } from "./net.js";
 import { know, model, node } from "./state.js";
 
-/** More are not read again and again. */
+/** Longer lists are too expensive to poll. */
 const LISTED_MAX = 5000;
-/** Where one has to say who one is to read who likes a post. */
+/** The user id for nodes that show likers only to users. */
 const VISITOR = "console-visitor";
 
-/** Whose list of members is shown: that of the region that is looked from. */
+/** The region whose list of likers is shown: the selected one. */
 export const witness = () => (model.from === "all" ? model.regions[0] : model.from);
 
 export async function lookAtMembers() {
@@ -20,7 +20,7 @@ export async function lookAtMembers() {
   if (post === model.post) know(region, { members: { size: users.length, whole, before, after } });
 }
 
-/** Who likes a post, as a region lists them. */
+/** Reads the likers of a post from a region. */
 export async function membersOf(region, post, max) {
   const users = [];
   let cursor = "";

@@ -1,6 +1,6 @@
-// What a node counts and measures, as Prometheus reads it, and how that moved of late.
+// Reads the Prometheus metrics of a node, and computes their recent changes.
 
-/** As long as what moved is looked back at. */
+/** Changes are computed over this time. */
 export const WINDOW_MS = 60_000;
 const SAMPLE = /^([\w:]+)(?:\{(.*)\})? (\S+)$/;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/g;
@@ -22,14 +22,14 @@ function parse(page) {
 
 const fits = (labels, wanted) => Object.entries(wanted).every(([name, value]) => labels[name] === value);
 
-/** Looks at a node's metrics again and again, and remembers the last minute of them. */
+/** Keeps the scrapes of the last minute. */
 export class Metrics {
   #looks = [];
 
-  /** Takes a page of them, as of now. */
+  /** Adds a scrape with the current time. */
   take(page) {
     const samples = parse(page);
-    // What counts down has begun anew, and what was before says nothing about it.
+    // A counter that fell was reset, so older scrapes cannot be compared with this one.
     if (this.#sum(samples, "process_start_time_seconds", {}) !== this.sum("process_start_time_seconds")) this.#looks = [];
     this.#looks.push({ at: Date.now(), samples });
     while (this.#looks.length > 2 && this.#looks[1].at <= Date.now() - WINDOW_MS) this.#looks.shift();
@@ -43,7 +43,7 @@ export class Metrics {
     return this.#looks[this.#looks.length - 1];
   }
 
-  /** All samples of a metric as of the last look: [{ labels, value }]. */
+  /** All samples of a metric in the last scrape: [{ labels, value }]. */
   all(name) {
     return this.#last?.samples.get(name) ?? [];
   }
@@ -53,7 +53,7 @@ export class Metrics {
     return found.length ? found.reduce((sum, sample) => sum + sample.value, 0) : undefined;
   }
 
-  /** The sum of those with such labels; undefined if there are none. */
+  /** The sum of the samples with these labels; undefined if there are none. */
   sum(name, wanted = {}) {
     return this.#sum(this.#last?.samples, name, wanted);
   }
@@ -65,13 +65,13 @@ export class Metrics {
     return Math.max(0, now - (this.#sum(this.#first.samples, name, wanted) ?? 0));
   }
 
-  /** How much a counter grew in a second of the window; undefined if that is not known. */
+  /** How much a counter grew per second in the window; undefined if that is not known. */
   rate(name, wanted = {}) {
     const grown = this.growth(name, wanted);
     return grown === undefined ? undefined : (grown * 1000) / (this.#last.at - this.#first.at);
   }
 
-  /** Below which bucket's bound such a share of what a histogram took in the window is; undefined if it took nothing. */
+  /** The upper bound of the bucket that contains a quantile of the window; undefined without samples. */
   quantile(name, share) {
     const buckets = this.all(name + "_bucket")
       .map(({ labels }) => ({ le: labels.le === "+Inf" ? Infinity : Number(labels.le), grown: this.growth(name + "_bucket", { le: labels.le }) ?? 0 }))

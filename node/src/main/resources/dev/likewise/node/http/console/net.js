@@ -1,9 +1,9 @@
-// How this page reaches nodes: one origin, one prefix a region.
+// How this page reaches nodes: one origin, and one path prefix for each region.
 
 const LIMIT_MS = 5000;
 const SAFE = ["GET", "HEAD"];
 
-/** What a node answered that was not what was asked for, or why it did not answer. */
+/** An error answer of a node, or the reason why the node did not answer. */
 export class Problem extends Error {
   constructor(status, detail) {
     super(detail);
@@ -11,7 +11,7 @@ export class Problem extends Error {
   }
 }
 
-/** The admin port's token, where it has one; kept by this tab only. */
+/** The admin port's token, if it needs one. Only this tab keeps it. */
 export const token = {
   get: () => sessionStorage.getItem("likewise-admin-token") ?? "",
   set: (value) => sessionStorage.setItem("likewise-admin-token", value),
@@ -53,7 +53,7 @@ export function reach(prefix) {
 
 export const id = encodeURIComponent;
 
-/** A call as one would type it; a word that the shell would read otherwise is quoted. */
+/** A request as a curl command. Quotes words that the shell would change. */
 export function curl(method, url, { body, user } = {}) {
   const words = ["curl"];
   if (method !== "GET") words.push("-X", method);

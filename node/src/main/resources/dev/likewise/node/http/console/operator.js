@@ -1,4 +1,4 @@
-// One node, from its admin port: what it does, and nothing to break it with but what an operator needs.
+// The page on a node's admin port. It shows the node, and offers only the actions that an operator needs.
 import { attribute, clock, fill, h, lasted, number, plural, table, text } from "./dom.js";
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
@@ -9,17 +9,17 @@ import { linkedTo, makeMembers, stateOf } from "./retire.js";
 import { tabs } from "./tabs.js";
 
 const LOOK_MS = 1000;
-/** Where nobody answers, one asks less often. */
+/** A node that does not answer is polled less often. */
 const LOST_MS = 4000;
 const METRICS_MS = 5000;
 const TOP = 20;
 
 const node = reach("");
 const metrics = new Metrics();
-/** What the node said last. */
+/** The node's latest answers. */
 const known = { status: null, down: null };
 
-/** Begins to show the node whose port this is. */
+/** Starts to show the node that served this page. */
 export async function begin() {
   if (!(await allowed())) return;
   const { settings } = await node.get("/v1/admin/config");
@@ -57,7 +57,7 @@ export async function begin() {
   });
 }
 
-/** Whether the port lets this page in; asks for its token if it has one. */
+/** Checks that the page may use the port. Asks the user for the token if the port needs one. */
 async function allowed() {
   try {
     await node.get("/v1/admin/status");
@@ -82,7 +82,7 @@ async function allowed() {
   return false;
 }
 
-/** Asks the node again and again while the page is seen, and has each answer shown. */
+/** Polls the node while the page is visible, and shows each answer. */
 async function look(show) {
   if (document.visibilityState === "visible") {
     try {
@@ -108,7 +108,7 @@ async function ask() {
 
 let measured = 0;
 
-/** Less often: this is all that the node counts. */
+/** Metrics are polled less often, because the answer is large. */
 async function measure() {
   if (Date.now() - measured < METRICS_MS) return;
   metrics.take(await node.text("/metrics"));
@@ -139,7 +139,7 @@ function makeBar(settings) {
 
 function verdict() {
   const { status, down } = known;
-  if (down) return ["lost", `does not answer for ${clock(Date.now() - down.since)}: ${down.why}`];
+  if (down) return ["lost", `has not answered for ${clock(Date.now() - down.since)}: ${down.why}`];
   const name = `${status.region}/${status.node}`;
   if (!status.ready) return ["lost", `${name} takes no taps: ${status.reasons[0]}`];
   if (status.audit.drift_posts > 0) return ["bad", `DRIFT on ${plural(status.audit.drift_posts, "post")}: run an audit with repair`];
@@ -147,7 +147,7 @@ function verdict() {
   const all = up + status.peers.down + status.peers.refused;
   const behind = Math.max(0, ...Object.values(status.lag_ms));
   const links = all ? `${up} of ${plural(all, "link")} up` : "no links";
-  if (status.behind.length) return ["bad", `${name} takes taps \u00b7 ${links} \u00b7 not heard of ${status.behind.join(", ")} for ${lasted(behind)}`];
+  if (status.behind.length) return ["bad", `${name} takes taps \u00b7 ${links} \u00b7 no data from ${status.behind.join(", ")} for ${lasted(behind)}`];
   return [up < all ? "bad" : "good", `${name} takes taps \u00b7 ${links}`];
 }
 

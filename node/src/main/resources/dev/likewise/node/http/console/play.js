@@ -1,4 +1,4 @@
-// One playing of a scenario: what it may do, and how it is judged.
+// One run of a scenario: its actions and its verdict.
 import { bookOf } from "./book.js";
 import { healRegion, restore, tap } from "./control.js";
 import { h } from "./dom.js";
@@ -10,10 +10,10 @@ import { model, node } from "./state.js";
 const AGREE_MS_MAX = 30_000;
 const MEMBERS_MAX = 20_000;
 
-/** Somebody pressed Stop. */
+/** The user pressed Stop. */
 export class Stopped extends Error {}
 
-/** One playing of one scenario, on a post of its own. */
+/** One run of one scenario, on its own post. */
 export class Play {
   constructor(scenario, list) {
     this.post = `lab-${scenario.name}-${Date.now().toString(36)}`;
@@ -22,7 +22,7 @@ export class Play {
     this.first = model.regions[0];
     this.last = model.regions.at(-1);
     this.stopped = false;
-    /** When the cut was taken back, and how long all took from then to agree, in ms. */
+    /** When the cut was healed, and how long the regions then took to agree, in ms. */
     this.healed = null;
     this.met = null;
   }
@@ -31,7 +31,7 @@ export class Play {
     if (this.stopped) throw new Stopped("stopped");
   }
 
-  /** Shows a caption, and does what it says. */
+  /** Shows a caption and runs its action. */
   async step(caption, action) {
     this.check();
     const item = h("li", { className: "doing", text: caption });
@@ -48,7 +48,7 @@ export class Play {
     await this.pause(this.healed ? 0 : 500);
   }
 
-  /** Takes the cut back, and no time to look: how soon all agree is counted from here. */
+  /** Heals the cut without a pause for the viewer, because the time until the regions agree starts here. */
   heal(caption) {
     return this.step(caption, async () => {
       this.healed = Date.now();
@@ -90,7 +90,7 @@ export class Play {
     throw new Error("it was acknowledged");
   }
 
-  /** Random taps by so many people in all regions, for a while. */
+  /** Sends random taps of a group of people to all regions, for a while. */
   async rain(people, ms) {
     const end = Date.now() + ms;
     const one = async () => {
@@ -108,7 +108,7 @@ export class Play {
     return Promise.all(model.regions.map((region) => node[region].get(`/v1/posts/${id(this.post)}/vector`)));
   }
 
-  /** Waits until all regions have the same columns, and as many likes as the book. */
+  /** Waits until all regions have the same columns, and the count that this page's taps give. */
   agree(quietly) {
     const until = async () => {
       const begun = Date.now();
@@ -136,7 +136,7 @@ export class Play {
     throw new Error("not within 30 s");
   }
 
-  /** Holds every region against the book: its count, and each member. */
+  /** Compares the count and the likers of every region with this page's taps. */
   async judge() {
     const expected = this.book.likers();
     const vectors = await this.vectors();
@@ -156,7 +156,7 @@ export class Play {
     };
   }
 
-  /** Takes back all that was put on nodes. */
+  /** Removes all faults from the nodes. */
   tidy() {
     return restore(this.last);
   }

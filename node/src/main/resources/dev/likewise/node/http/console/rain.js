@@ -1,11 +1,11 @@
-// Taps by made-up people on the post that is shown, as many a second as one wants.
+// Sends taps of invented people to the current post, at a chosen rate.
 import { bookOf } from "./book.js";
 import { tap } from "./control.js";
 import { h, number, plural, text } from "./dom.js";
 import { changed, model } from "./state.js";
 
 const PEOPLE = 200;
-/** More at once would only wait for the browser's connections. */
+/** More parallel taps would only wait for the browser's connections. */
 const FLIGHTS_MAX = 5;
 const SLIDERS = [
   { name: "rate", label: "Taps a second", min: 0, max: 50, value: 0, unit: "/s" },
@@ -68,7 +68,7 @@ function fall() {
 }
 
 function drop() {
-  // The larger the skew the more often one of the first.
+  // A larger skew picks the first people more often.
   const user = Math.floor(PEOPLE * Math.random() ** (1 + wanted.skew / 12));
   const anywhere = (user * 37) % 100 < wanted.both;
   const at = anywhere ? Math.floor(Math.random() * model.regions.length) : user % model.regions.length;
@@ -87,7 +87,7 @@ export function showRain() {
   text(
     said,
     book.taps === 0 && lost === 0
-      ? `Falls on ${model.post}, by ${PEOPLE} people named rain-0 and so on.`
+      ? `The taps go to ${model.post}, from ${PEOPLE} people named rain-0 and so on.`
       : `${plural(book.taps, "tap")} on ${model.post} acknowledged by this page, ${number(book.refused)} refused, ${number(book.unknown)} unanswered.${failed ? " Last: " + failed : ""}`,
   );
 }

@@ -1,4 +1,4 @@
-// How far a node and its peers are with each other's records.
+// The progress of replication between a node and its peers.
 import { bytes, fill, h, lasted, number, plural, table } from "./dom.js";
 
 const LACKS = "likewise_replication_lag_";
@@ -26,7 +26,7 @@ export function makeReplication() {
   };
 }
 
-/** Those that something is wrong with before the others. */
+/** Links with a problem come first. */
 const first = (all, isBad) => [...all].sort((a, b) => isBad(b) - isBad(a));
 
 function linkRow(peer) {
@@ -59,7 +59,7 @@ function keptRows(status, metrics) {
     return `${number(count("done"))} done, ${number(count("abandoned"))} abandoned, since the start`;
   };
   return [
-    ["Logs", log === undefined ? "\u2026" : `${bytes(log)} of ${bytes(limit)} before records go that a peer lacks`],
+    ["Logs", log === undefined ? "\u2026" : `${bytes(log)} of ${bytes(limit)} (above that, records are trimmed even if a peer needs them)`],
     ["Own records that no peer has yet", number(status.unsent_records)],
     ["Shards that wait for a snapshot", `${number(status.pending_shards)} of ${plural(status.shards, "shard")}`],
     ["Snapshots taken from peers", snapshots("sink")],

@@ -1,18 +1,18 @@
-// Members, and how one of them is taken out for good.
+// The list of members, and the dialog that retires one.
 import { fill, h, table, text } from "./dom.js";
 import { Problem } from "./net.js";
 
-/** Whose links to this node are up. */
+/** The replicas whose links to this node are up. */
 export const linkedTo = (peers) => new Set(peers.filter((peer) => peer.state === "up").map((peer) => peer.replica));
 
-/** As the command members has it: who is away is still waited for. */
+/** The same states as in the command `members`. The cluster still waits for a member that is away. */
 export function stateOf({ replica, retired }, self, linked) {
   if (retired) return "retired";
   if (replica === self) return "this node";
   return linked.has(replica) ? "active" : "away";
 }
 
-/** @param retire resolves to whether another member knows, when a replica is retired */
+/** @param retire retires a replica; resolves to whether another member has stored that */
 export function makeMembers(retire) {
   const members = table("Members, as this node knows them", ["Replica", "~Region", "~HTTP", "~Gossip", "~State", ""]);
   const buttons = new Map();
@@ -45,7 +45,7 @@ export function makeMembers(retire) {
 function ask(replica, alive, retire) {
   const input = h("input", { id: "retire", autocomplete: "off", spellcheck: false });
   const said = h("p", { className: "bad", role: "alert" });
-  const go = h("button", { className: "strong", text: "Retire it for good", disabled: true });
+  const go = h("button", { className: "strong", text: "Retire it permanently", disabled: true });
   input.addEventListener("input", () => (go.disabled = input.value !== replica));
   const dialog = h(
     "dialog",

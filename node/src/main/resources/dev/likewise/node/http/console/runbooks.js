@@ -1,5 +1,5 @@
-// docs/operations.md as the node has it in its jar: a page of its own, and what to do for the console beside it. Only the Markdown
-// that this document is written in is read; a test looks for what is left of it.
+// Shows docs/operations.md from the node's jar: as a page, and as advice in the console. Supports only the Markdown
+// that this document uses. A test checks that no raw Markdown is left.
 import { h } from "./dom.js";
 
 const DOCUMENT = "/console/operations.md";
@@ -11,7 +11,7 @@ const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\[((?:[^\][]|\[[^\]]*\])+)\]\(([^)]+)\)/
 
 const anchor = (title) => title.toLowerCase().replaceAll(" ", "-");
 
-/** Code, bold, links. What leads to a file that the node does not serve is named, so that one finds it in the repository. */
+/** Renders code, bold text and links. A link to a file that the node does not serve shows the file's name. */
 function inline(words) {
   const made = [];
   let from = 0;
@@ -27,13 +27,13 @@ function inline(words) {
   return [...made, words.slice(from)];
 }
 
-/** The elements that some lines of Markdown mean. */
+/** Renders lines of Markdown as elements. */
 function render(lines) {
   const made = [];
   for (let i = 0; i < lines.length; ) {
     const first = lines[i];
     const begun = i;
-    /** The lines from here on that go on with what has begun. */
+    /** Takes the lines that continue the current block. */
     const whole = (goesOn) => {
       do i++;
       while (i < lines.length && goesOn(lines[i], lines.slice(i).find((line) => line)));
@@ -69,10 +69,10 @@ function render(lines) {
 let loaded;
 const load = () => (loaded ??= fetch(DOCUMENT).then((answer) => (answer.ok ? answer.text() : Promise.reject(new Error(answer.statusText)))));
 
-/** Where a runbook is read. */
+/** The URL of a runbook. */
 export const runbook = (page) => "/console/runbooks#" + page;
 
-/** What a runbook says that has to be done, as an element; empty until it is there. */
+/** An element with a runbook's advice. It is empty until the document is loaded. */
 export function advice(page) {
   const element = h("div", { className: "advice" });
   load().then(
@@ -83,7 +83,7 @@ export function advice(page) {
       const section = all.slice(begin, end < 0 ? undefined : end);
       const first = section.find((line) => line.startsWith("**What to do.**")) ?? "";
       element.append(...inline(first.replace("**What to do.** ", "")));
-      // The console stays open beside them.
+      // Links open in a new tab, so that the console stays open.
       element.querySelectorAll("a").forEach((link) => (link.target = "_blank"));
     },
     () => (loaded = undefined),
@@ -91,11 +91,11 @@ export function advice(page) {
   return element;
 }
 
-/** Shows all of them, from the one on that the address names. */
+/** Shows all runbooks, and scrolls to the one that the URL names. */
 export async function begin() {
   const text = await load();
   document.title = "Likewise runbooks";
   document.body.append(h("main", { className: "book" }, h("article", {}, ...render(text.split("\n")))));
-  // What the address names was not there when the browser looked for it.
+  // The anchor did not exist yet when the browser looked for it.
   if (location.hash) location.replace(location.href);
 }

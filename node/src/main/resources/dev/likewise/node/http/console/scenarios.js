@@ -1,11 +1,11 @@
-// Stories with a verdict. What is right comes from this page's own book of acknowledged taps, never from a node.
+// Scenarios with a verdict. The expected result comes from this page's acknowledged taps, never from a node.
 import { beginStory, cutOffRegion, setClock, setDisk } from "./control.js";
 import { fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { look } from "./look.js";
 import { Play, Stopped } from "./play.js";
 import { choose, model } from "./state.js";
 
-/** Each is played by a Stage: `first` and `last` are regions, `last` is the one that suffers. */
+/** In each scenario, `first` and `last` are regions. `last` gets the faults. */
 const SCENARIOS = [
   {
     name: "double-tap",
@@ -125,7 +125,7 @@ function entry(scenario) {
   return h("div", { className: "scenario" }, button, h("p", { className: "muted", text: scenario.about }));
 }
 
-/** Stops what is played; or, if it is over, goes back to the choice. */
+/** Stops the running scenario. If it has ended, returns to the list of scenarios. */
 function leave() {
   if (playing) {
     playing.stopped = true;

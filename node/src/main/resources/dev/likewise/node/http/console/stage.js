@@ -23,7 +23,7 @@ export function makeStage() {
   });
   model.regions.forEach((a, i) => model.regions.slice(i + 1).forEach((b) => makeWire(a, b, canvas, stage)));
   regionsTable = table("Regions", ["Region", "Likes served", "Own P", "Own N", "Moves/s", "State", "~"]);
-  linksTable = table("Links", ["Link", "Heard of the other, ago", "Bytes/s there", "back", "~Faults"]);
+  linksTable = table("Links", ["Link", "Age of data", "Bytes/s there", "back", "~Faults"]);
   addEventListener("resize", place);
   new ResizeObserver(place).observe(stage);
   requestAnimationFrame(drawDots);
@@ -46,7 +46,7 @@ function makeCard(region, i) {
   const state = h("span", { className: "print", title: "Four hex digits: a hash of its columns of this post. Same digits, same colour: same state" });
   const count = h("output", { className: "count", ariaLabel: `Likes that ${region} serves` });
   const own = h("span", { className: "own", title: "What this region has added (P) and taken back (N) itself" });
-  const rate = h("span", { className: "rate", title: "How often its own column moves, corrections included" });
+  const rate = h("span", { className: "rate", title: "How often its own column changes, corrections included" });
   const spark = svg("polyline", { fill: "none" });
   const said = h("span", { className: "said" });
   const faults = h("button", {
@@ -81,7 +81,7 @@ function showCard(region, now) {
   const card = cards.get(region);
   const witness = model.from === "all" ? region : model.from;
   const aside = witness !== region;
-  // Who looks from one region is shown what that one knows, and of the others nothing that only they can say.
+  // If one region is selected, the page shows only the data that this region has.
   const known = aside ? {} : (now.of[region] ?? {});
   const { vector, down } = known;
   const own = now.of[witness]?.vector?.regions[region] ?? { likes: 0, unlikes: 0 };
@@ -107,9 +107,9 @@ function showCard(region, now) {
   attribute(card.name, "aria-pressed", model.from === region);
 }
 
-/** What there is to say of a node, and whether it is bad. */
+/** The status text of a node, and whether it is a problem. */
 function saidOf({ down, status, clock: offset, disk }) {
-  if (down) return [`does not answer since ${clock(Date.now() - down.since)}: ${down.why}`, true];
+  if (down) return [`has not answered for ${clock(Date.now() - down.since)}: ${down.why}`, true];
   if (status && !status.ready) return ["no taps: " + status.reasons[0], true];
   if (disk?.fail) return ["its disk fails", true];
   if (offset) return [`clock ${signed(offset / 1000)} s`, true];
@@ -117,7 +117,7 @@ function saidOf({ down, status, clock: offset, disk }) {
   return [status ? "takes taps" : "", false];
 }
 
-/** Moves a second, for the last half minute, in windows of two seconds. */
+/** Changes per second in the last half minute, in windows of two seconds. */
 function rates(moves) {
   const found = [];
   if (moves.length < 2) return found;
@@ -137,7 +137,7 @@ function points(values) {
   return values.map((value, i) => `${(i * 100) / (values.length - 1)},${19 - (18 * value) / top}`).join(" ");
 }
 
-/** Shares of the stage from its middle: on the corners of what so many make, the first one at the upper left. */
+/** Positions as fractions of the stage, from its centre: the corners of a polygon, the first at the upper left. */
 const PLACES = {
   1: [[0, 0]],
   2: [[-1, 0], [1, 0]],

@@ -1,8 +1,8 @@
-// What is known, of whom, and since when. All that is shown is made from here.
+// The page's model: what each region answered, and when. All views are drawn from it.
 
 export const PEOPLE = ["ana", "ben", "cy"];
 
-/** What the fragment says is to be looked at; what it leaves out is as on a page without one. */
+/** Reads the view from the URL fragment. Missing parts get their defaults. */
 function fragment() {
   const words = new URLSearchParams(location.hash.slice(1));
   return {
@@ -22,11 +22,11 @@ export const model = {
   /** post, from (a region, or "all"), tab, user, table. */
   ...fragment(),
   insecure: false,
-  /** By region, what it said last. Each value is replaced as a whole, so that a moment can be kept. */
+  /** By region: its latest answers. Values are replaced, never changed, so that the history can keep old ones. */
   live: {},
   /** Moments, oldest first. */
   history: [],
-  /** A moment that is looked at in the place of now. */
+  /** An earlier moment that the page shows instead of the present. */
   frozen: null,
   /** When a direction "us>eu" was first seen cut. */
   cuts: new Map(),
@@ -35,7 +35,7 @@ export const model = {
   quickUntil: 0,
 };
 
-/** By region, the node as this page reaches it. */
+/** By region: the client for its node. */
 export const node = {};
 const listeners = [];
 let scheduled = false;
@@ -44,7 +44,7 @@ export function onChange(listener) {
   listeners.push(listener);
 }
 
-/** Has all be shown again, once a frame at the most. */
+/** Redraws the page, at most once a frame. */
 export function changed() {
   if (scheduled) return;
   scheduled = true;
@@ -54,10 +54,10 @@ export function changed() {
   });
 }
 
-/** What is shown: now, or the moment that is looked at. */
+/** The moment to show: the present, or the selected earlier one. */
 export const moment = () => model.frozen ?? { at: Date.now(), of: model.live };
 
-/** Changes what is looked at, and the fragment with it. */
+/** Changes the view, and updates the URL fragment. */
 export function choose(choice) {
   if (choice.post !== undefined && choice.post !== model.post) forgetPost();
   Object.assign(model, choice);
@@ -69,7 +69,7 @@ export function choose(choice) {
   changed();
 }
 
-/** Looks at what the fragment says: somebody changed it, or went back. */
+/** Applies the URL fragment after the user has edited it or gone back. */
 export function follow() {
   const wanted = fragment();
   choose({ ...wanted, from: model.regions.includes(wanted.from) ? wanted.from : "all" });
@@ -84,7 +84,7 @@ function forgetPost() {
   }
 }
 
-/** Takes what a region said, in the place of what it said before. */
+/** Stores a region's new answers in place of the old ones. */
 export function know(region, facts) {
   model.live[region] = { ...model.live[region], ...facts };
   changed();

@@ -1,6 +1,6 @@
 import { h } from "./dom.js";
 
-/** Sections of which one is shown: the elements, and how to show another without its being chosen by hand. */
+/** Tabs that show one section at a time. Returns the elements, and a function that selects a tab from code. */
 export function tabs(sections, chosen, onChoose) {
   const names = Object.keys(sections);
   const buttons = names.map((name) =>

@@ -1,4 +1,4 @@
-// The last two minutes: what each region served, how old its knowledge was, and when links were cut.
+// The last two minutes: each region's count, the age of its data, and when links were cut.
 import { clock, fill, h, lasted, number, table, text } from "./dom.js";
 import { links } from "./links.js";
 import { changed, model } from "./state.js";
@@ -19,7 +19,7 @@ export function makeTimeline() {
   canvas.addEventListener("blur", () => freeze(null));
   canvas.addEventListener("keydown", onTimeKey);
   said = h("p", { className: "muted", role: "status" });
-  moments = table("The last two minutes", ["Ago", ...model.regions, "Oldest knowledge", "~Cut"]);
+  moments = table("The last two minutes", ["Ago", ...model.regions, "Oldest data", "~Cut"]);
   const legend = model.regions.map((region, i) => h("span", { className: `key r${i % 6}`, text: region }));
   return h(
     "section",
@@ -30,7 +30,7 @@ export function makeTimeline() {
   );
 }
 
-/** A second back or forth, to the oldest, to now: also where the timeline has no focus. */
+/** Keys move by a second, to the oldest moment, or to the present. They also work without focus on the timeline. */
 export function onTimeKey(event) {
   const step = { ArrowLeft: -1000, ArrowRight: 1000, Home: -SPAN_MS, Escape: 0 }[event.key];
   if (step === undefined) return;
@@ -43,7 +43,7 @@ function timeAt(x) {
   return Date.now() - SPAN_MS * (1 - share);
 }
 
-/** Shows all of the page as it was then; null for now. */
+/** Shows the whole page as it was at a moment; null for the present. */
 function freeze(at) {
   hovered = at;
   const before = model.frozen;
@@ -56,10 +56,10 @@ function nearest(at) {
   return history.reduce((best, each) => (Math.abs(each.at - at) < Math.abs(best.at - at) ? each : best), history[0] ?? null);
 }
 
-/** Whose words are shown. */
+/** The regions whose data is shown. */
 const shown = () => (model.from === "all" ? model.regions : [model.from]);
 
-/** How old the oldest thing is that one of them knows of another region, in ms. */
+/** The largest age of the data that one of these regions has of another region, in ms. */
 const worst = (moment) => Math.max(0, ...shown().flatMap((region) => Object.values(moment.of[region]?.vector?.lag_ms ?? {})));
 const cutNames = (moment) => links(moment).filter((link) => link.cut || link.half).map((link) => `${link.a}\u2013${link.b}`);
 
@@ -67,7 +67,7 @@ export function showTimeline() {
   if (model.table) showTable();
   else draw();
   const last = model.events.at(-1);
-  text(said, model.frozen ? `as it was ${clock(Date.now() - model.frozen.at)} ago` : last ? `${clock(Date.now() - last.at)} ago: ${last.text}` : "move the pointer over the chart to see an earlier moment");
+  text(said, model.frozen ? `as it was ${clock(Date.now() - model.frozen.at)} ago` : last ? `${clock(Date.now() - last.at)} ago: ${last.text}` : "point at the chart to see an earlier moment");
 }
 
 function showTable() {
@@ -116,7 +116,7 @@ function draw() {
   marks(pen, x, bottom, width, colour);
 }
 
-/** One rectangle a cut, however often it was seen. */
+/** One rectangle for each cut, even if many polls saw it. */
 function shadeCuts(pen, x, height, colour) {
   pen.fillStyle = colour("shade");
   let from = null;
@@ -153,7 +153,7 @@ function axes(pen, { width, height, bottom, low, high, y, x, now, colour }) {
   }
 }
 
-/** Steps, as a count does not pass through what lies between; a little apart, so that equal ones are all seen. */
+/** Draws steps, because counts jump. The lines are slightly apart, so that equal counts are all visible. */
 function line(pen, region, x, y, colour, i) {
   pen.strokeStyle = colour;
   pen.lineWidth = 1.75;
@@ -176,7 +176,7 @@ function line(pen, region, x, y, colour, i) {
   pen.stroke();
 }
 
-/** How old the oldest thing is that somebody knows: from 10 ms at the foot to 100 s at the top. */
+/** Draws the age of the oldest data: from 10 ms at the bottom to 100 s at the top. */
 function strip(pen, x, foot, colour) {
   pen.fillStyle = colour("accent");
   pen.globalAlpha = 0.5;

@@ -1,11 +1,11 @@
-// One computed sentence, the post, and who is asked.
+// The top bar: a sentence about the current state, the post, and the selected region.
 import { attribute, clock, h, lasted, leaves, number, plural, text } from "./dom.js";
 import { agreement, cutOff, links } from "./links.js";
 import { witness } from "./members.js";
 import { choose, model } from "./state.js";
 
-/** For who has never seen it. */
-const WHAT = "A like counter. Regions take taps also while they are cut off, and show the same count afterwards.";
+/** An introduction for new users. */
+const WHAT = "A like counter. Regions take taps even while cut off, and agree afterwards.";
 
 let sentence;
 let sign;
@@ -76,13 +76,13 @@ export function showVerdict(now) {
   if (from.value !== model.from) from.value = model.from;
 }
 
-/** How it stands, worst first: what is shown wrong, what is refused, what is apart, what is on its way. */
+/** Describes the state, worst case first: wrong counts, refused taps, cuts, changes on their way. */
 function verdict(now) {
   const asked = model.from === "all" ? model.regions : [model.from];
   const drift = asked.map((region) => [region, now.of[region]?.audit]).find(([, audit]) => audit?.totals.drift_posts > 0 && audit.post === model.post);
   if (drift) return ["bad", `DRIFT on ${model.post} in ${drift[0]}: ${drift[1].drift[0]?.detail || "columns and likes do not add up"}`];
   const silent = asked.find((region) => now.of[region]?.down);
-  if (silent) return ["lost", `${silent} does not answer for ${clock(Date.now() - now.of[silent].down.since)}: ${now.of[silent].down.why}`];
+  if (silent) return ["lost", `${silent} has not answered for ${clock(Date.now() - now.of[silent].down.since)}: ${now.of[silent].down.why}`];
   if (asked.some((region) => !now.of[region]?.vector)) return ["busy", "waiting for the first answers"];
   return model.from === "all" ? together(now) : alone(now, model.from);
 }
@@ -107,21 +107,21 @@ function together(now) {
   return ["good", `${regions} \u00b7 ${plural(count, "like")}${listed(now, witness(), count)}${age}${relayed}`];
 }
 
-/** Each region is heard of once a second or so also when nobody taps; only what is older is worth a word. */
+/** Regions report about once a second, even without taps. So the page mentions only larger ages. */
 const FRESH_MS = 5000;
 const aged = (ms) => (ms > FRESH_MS ? ` \u00b7 as of ${lasted(ms)} ago` : "");
 
-/** What one node knows, and no more. */
+/** Describes the state from the data of one node only. */
 function alone(now, region) {
   const { vector, status } = now.of[region];
   if (status?.ready === false) return ["lost", `${region} takes no taps: ${status.reasons[0]}`];
   const others = Object.entries(vector.lag_ms);
   const silent = others.filter(([, ms]) => ms > FRESH_MS).map(([other, ms]) => `${other} as of ${lasted(ms)} ago`);
-  const heard = silent.length ? silent.join(", ") : others.length ? "hears of " + others.map(([other]) => other).join(", ") : "no other region";
+  const heard = silent.length ? silent.join(", ") : others.length ? "has recent data from " + others.map(([other]) => other).join(", ") : "no other region";
   return [silent.length ? "bad" : "good", `${region} knows of ${plural(vector.count, "like")}${listed(now, region, vector.count)} \u00b7 ${heard}`];
 }
 
-/** Members as one region lists them, if that was asked since the count last moved. */
+/** The number of likers that a region lists, if the list was read after the count last changed. */
 function listed(now, region, count) {
   const members = now.of[region]?.members;
   return members?.whole && members.size === count ? ` = ${plural(members.size, "member")}` : "";

@@ -1,4 +1,4 @@
-// Links as lines: as wide as much is sent, with a gap where they are cut.
+// Draws links as lines. More traffic makes a line wider. A cut link has a gap.
 import { attribute, clock, h, lasted, still, svg, text } from "./dom.js";
 import { faultsBetween, showFaults } from "./faults.js";
 import { model } from "./state.js";
@@ -54,7 +54,7 @@ export function wordsOf(link) {
   return `heard ${lasted(link.lag)} ago` + (delay ? ` · +${delay} ms` : "") + (loss ? ` · ${Math.round(loss * 100)} % lost` : "");
 }
 
-/** A dot for what was sent since the last look, more for more, in the sender's colour. */
+/** Adds dots in the sender's colour for the traffic since the last poll. More traffic gives more dots. */
 function send(wire, link) {
   if (still.matches || model.frozen || document.visibilityState !== "visible") return;
   for (const [from, way, state] of [[link.a, 1, link.there], [link.b, -1, link.back]]) {
@@ -91,12 +91,12 @@ export function drawDots(now) {
   requestAnimationFrame(drawDots);
 }
 
-/** Draws all lines between the middles of cards, by region, of a size. */
+/** Draws all lines, given the centre of each region's card and the size of a card. */
 export function placeWires(middle, half, box) {
   for (const wire of wires.values()) wireEnds(wire, middle[wire.a], middle[wire.b], half, box);
 }
 
-/** Labels grow and shrink with their words. */
+/** The size of a label depends on its text. */
 export function keepInside(width) {
   for (const wire of wires.values()) {
     if (!wire.ends || !wire.label.offsetWidth) continue;

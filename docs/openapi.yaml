@@ -4,15 +4,15 @@ info:
   version: "1"
   summary: A like counter for several regions that stays exact through cuts.
   description: |
-    What one node answers: clients on the public port, operators on the admin port. `docs/http-api.md` says the same in
-    prose, with examples.
+    The API of one node. Clients use the public port, and operators use the admin port. `docs/http-api.md` explains the
+    same API with examples.
 
-    Every answer has `Likewise-Region` and `Likewise-Node`. HEAD is served wherever GET is, OPTIONS everywhere. A problem
-    (RFC 9457) can come instead of any answer; `default` stands for those that any request can meet: 400, 401, 404, 405,
-    406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
+    Every answer has `Likewise-Region` and `Likewise-Node`. Every GET route also serves HEAD, and every route serves
+    OPTIONS. Any request can get a problem (RFC 9457) instead of its answer. `default` stands for these general
+    problems: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
-    Tokens are asked for under `auth jwt`; under `auth none` everybody is whoever they say they are. The public port takes
-    a JWT, the admin port the one token in its `admin-token-file`, if there is such a file.
+    With `auth jwt`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
+    The admin port takes the token in its `admin-token-file`, if that is set.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -30,7 +30,7 @@ tags:
   - name: node
     description: the node itself, its events and its documents
   - name: admin
-    description: the admin port; without a token on loopback only
+    description: the admin port; it needs a token unless it listens on loopback
 paths:
   /v1/posts/{post}/likes:
     parameters:
@@ -75,7 +75,7 @@ paths:
         - $ref: "#/components/parameters/idempotencyKey"
         - name: Prefer
           in: header
-          description: "`handling=strict` asks for 409, with no effect, where there is no like to take back"
+          description: With `handling=strict`, the answer is 409 if there is no like to take back, and nothing changes.
           schema:
             type: string
       responses:
@@ -98,7 +98,7 @@ paths:
     get:
       operationId: count
       tags: [likes]
-      summary: How many like a post, and whether the user does.
+      summary: The count of a post, and whether the user likes it.
       parameters:
         - name: If-None-Match
           in: header
@@ -106,12 +106,12 @@ paths:
             type: string
       responses:
         "200":
-          description: the count; 0 for a post that nobody ever liked
+          description: the count; 0 for a post that was never liked
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
             ETag:
-              description: weak; only without a user; the same in regions that agree
+              description: a weak tag, only for anonymous reads; equal in regions that agree
               schema:
                 type: string
             Cache-Control:
@@ -125,7 +125,7 @@ paths:
               schema:
                 $ref: "#/components/schemas/PostCount"
         "304":
-          description: as the client has it
+          description: the client's copy is still valid
           headers:
             ETag:
               required: true
@@ -145,10 +145,10 @@ paths:
     get:
       operationId: likers
       tags: [likes]
-      summary: Who likes a post, by user id.
+      summary: The users who like a post, sorted by user id.
       description: |
-        Shown to everyone, to users or to who has the scope `likers:read`, as `likers-visibility` says. Of a post whose count is
-        hidden from the user, the first three, whatever `limit` says.
+        `likers-visibility` decides which callers see the list: everyone, users, or tokens with the scope `likers:read`.
+        If the count is hidden from the user, the list has only the first three likers, regardless of `limit`.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/user"
@@ -190,7 +190,7 @@ paths:
             $ref: "#/components/schemas/Id"
       responses:
         "200":
-          description: the register; of a like that never was, without a version
+          description: the register; it has no version if the like never existed
           content:
             application/json:
               schema:
@@ -219,7 +219,7 @@ paths:
         - $ref: "#/components/parameters/session"
       responses:
         "200":
-          description: one member a post
+          description: one member for each post
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
@@ -287,7 +287,7 @@ paths:
     get:
       operationId: live
       tags: [likes]
-      summary: A WebSocket for counts as they change and for taps; its messages are described by docs/live.schema.json.
+      summary: A WebSocket for live counts and taps. docs/live.schema.json describes its messages.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -306,7 +306,7 @@ paths:
               schema:
                 type: string
             Sec-WebSocket-Protocol:
-              description: if it was offered
+              description: present if the client offered the subprotocol
               schema:
                 type: string
                 const: likewise.v1
@@ -317,7 +317,7 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "426":
-          description: no WebSocket was asked for, or one of another version
+          description: the request asked for no WebSocket, or for another version
           headers:
             Upgrade:
               description: over HTTP/1.1
@@ -341,21 +341,21 @@ paths:
     get:
       operationId: events
       tags: [node]
-      summary: What this replica has counted, as events; a page of them, or all from there on.
+      summary: The changes that this replica has counted, as a page or a stream of events.
       description: |
-        Needs the scope `events:read` under `auth jwt`. A cursor is good for the replica that gave it. `Accept: text/event-stream`
-        follows; without it comes one page.
+        Needs the scope `events:read` under `auth jwt`. A cursor is valid only at the replica that gave it. With
+        `Accept: text/event-stream` the answer is a stream. Otherwise it is one page.
       parameters:
         - name: after
           in: query
           description: |
-            the `cursor` of an event, or `Likewise-Cursor`; `0` for the very first event, `end` for what is to come. Without it, from
-            the oldest event that is kept
+            The `cursor` of an event, or `Likewise-Cursor`. `0` starts at the very first event, and `end` gives only
+            future events. By default the answer starts at the oldest event that is kept.
           schema:
             type: string
         - name: limit
           in: query
-          description: how many events at most; who follows gets all, and so many at first
+          description: the most events in a page; a stream begins with that many, and then sends all others
           schema:
             type: integer
             minimum: 1
@@ -363,7 +363,7 @@ paths:
             default: 1000
         - name: Last-Event-ID
           in: header
-          description: goes before `after` for who follows, as browsers send it when they connect again
+          description: overrides `after` for a stream, because browsers send it when they reconnect
           schema:
             type: string
       responses:
@@ -387,7 +387,7 @@ paths:
     post:
       operationId: lookup
       tags: [likes]
-      summary: As counts, with the posts in the body.
+      summary: The same as `GET /v1/likes`, with the posts in the body.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -400,7 +400,7 @@ paths:
               $ref: "#/components/schemas/Lookup"
       responses:
         "200":
-          description: one member a post
+          description: one member for each post
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
@@ -424,10 +424,10 @@ paths:
     get:
       operationId: postSettings
       tags: [likes]
-      summary: Who has written a post, and whether its count is hidden.
+      summary: The author of a post, and whether its count is hidden.
       responses:
         "200":
-          description: as this node knows it
+          description: the settings as this node knows them
           content:
             application/json:
               schema:
@@ -445,7 +445,7 @@ paths:
     put:
       operationId: putPostSettings
       tags: [likes]
-      summary: Say all of it; the last one wins, in every region.
+      summary: Replace all settings of a post. The last write wins in every region.
       description: Needs the scope `posts:write` under `auth jwt`.
       requestBody:
         required: true
@@ -455,7 +455,7 @@ paths:
               $ref: "#/components/schemas/PostSettingsGiven"
       responses:
         "200":
-          description: durable
+          description: the settings are durable
           content:
             application/json:
               schema:
@@ -484,7 +484,7 @@ paths:
       summary: Whether the user wants to see counts.
       responses:
         "200":
-          description: as this node knows it
+          description: the settings as this node knows them
           content:
             application/json:
               schema:
@@ -502,7 +502,7 @@ paths:
     put:
       operationId: putMySettings
       tags: [likes]
-      summary: Say whether the user wants to see counts; the last one wins, in every region.
+      summary: Set whether the user wants to see counts. The last write wins in every region.
       requestBody:
         required: true
         content:
@@ -511,7 +511,7 @@ paths:
               $ref: "#/components/schemas/MySettingsGiven"
       responses:
         "200":
-          description: durable
+          description: the settings are durable
           content:
             application/json:
               schema:
@@ -532,23 +532,23 @@ paths:
     post:
       operationId: batch
       tags: [likes]
-      summary: Taps of many users, a line each.
+      summary: Send taps of many users, one on each line.
       description: |
-        For systems in front of this one. Up to 10,000 lines and 8 MiB. A node with much to do turns it away before it is read.
-        Needs the scope `likes:batch` under `auth jwt`.
+        For upstream systems. A batch has up to 10,000 lines and 8 MiB. A busy node refuses it before reading it. Needs
+        the scope `likes:batch` under `auth jwt`.
       requestBody:
         required: true
         content:
           application/x-ndjson:
             schema:
-              description: lines, each of them JSON as `contentSchema` says
+              description: lines of JSON; `contentSchema` describes one line
               type: string
               contentMediaType: application/x-ndjson
               contentSchema:
                 $ref: "#/components/schemas/BatchedTap"
       responses:
         "200":
-          description: all accepted lines are durable; a bad line rejects itself only
+          description: all accepted lines are durable; a bad line does not affect the others
           content:
             application/json:
               schema:
@@ -579,7 +579,7 @@ paths:
         - $ref: "#/components/parameters/session"
       responses:
         "200":
-          description: one member a post
+          description: one member for each post
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
@@ -601,7 +601,7 @@ paths:
     get:
       operationId: likes
       tags: [likes]
-      summary: What the user likes, newest first.
+      summary: The posts that the user likes, newest first.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -631,7 +631,7 @@ paths:
     put:
       operationId: putLikeByQuery
       tags: [likes]
-      summary: As like, with the post in the query, where no proxy changes it.
+      summary: Like a post. The id is in the query, where no proxy changes it.
       parameters:
         - $ref: "#/components/parameters/postQuery"
         - $ref: "#/components/parameters/user"
@@ -662,7 +662,7 @@ paths:
     delete:
       operationId: deleteLikeByQuery
       tags: [likes]
-      summary: As unlike, with the post in the query, where no proxy changes it.
+      summary: Take a like back. The post's id is in the query, where no proxy changes it.
       parameters:
         - $ref: "#/components/parameters/postQuery"
         - $ref: "#/components/parameters/user"
@@ -704,7 +704,7 @@ paths:
       summary: The user's like of one post.
       responses:
         "200":
-          description: there is one; without a version where only the session knows of it
+          description: the like exists; it has no version if only the session knows it
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
@@ -715,7 +715,7 @@ paths:
         "401":
           $ref: "#/components/responses/Unauthorized"
         "404":
-          description: there is none
+          description: the user does not like the post
           headers:
             Likewise-Session:
               $ref: "#/components/headers/Session"
@@ -734,7 +734,7 @@ paths:
     put:
       operationId: putLike
       tags: [likes]
-      summary: As like.
+      summary: Like a post, by creating the user's like.
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
@@ -761,7 +761,7 @@ paths:
     delete:
       operationId: deleteLike
       tags: [likes]
-      summary: As unlike.
+      summary: Take a like back, by deleting the user's like.
       parameters:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
@@ -791,7 +791,7 @@ paths:
     get:
       operationId: vector
       tags: [likes]
-      summary: Who counted what, by region and replica.
+      summary: What each region and replica has counted for a post.
       description: Needs the scope `inspect` under `auth jwt`.
       parameters:
         - $ref: "#/components/parameters/post"
@@ -820,7 +820,7 @@ paths:
     get:
       operationId: regions
       tags: [node]
-      summary: The regions and where they are served.
+      summary: The regions and their addresses.
       responses:
         "200":
           description: all regions of the cluster, sorted
@@ -838,10 +838,10 @@ paths:
     get:
       operationId: ping
       tags: [node]
-      summary: Nothing, quickly; to find the nearest node.
+      summary: An empty answer. Clients use it to find the nearest node.
       responses:
         "204":
-          description: here
+          description: the node is reachable
         "429":
           $ref: "#/components/responses/SlowDown"
         "401":
@@ -863,7 +863,7 @@ paths:
           description: OpenAPI 3.1
           headers:
             ETag:
-              description: strong
+              description: a strong tag
               required: true
               schema:
                 type: string
@@ -876,7 +876,7 @@ paths:
               schema:
                 type: string
         "304":
-          description: as the client has it
+          description: the client's copy is still valid
           headers:
             ETag:
               required: true
@@ -895,7 +895,7 @@ paths:
     get:
       operationId: liveSchema
       tags: [node]
-      summary: What is said on a socket, as a JSON Schema (2020-12).
+      summary: The messages of the WebSocket, as a JSON Schema (2020-12).
       parameters:
         - name: If-None-Match
           in: header
@@ -906,7 +906,7 @@ paths:
           description: the schema
           headers:
             ETag:
-              description: strong
+              description: a strong tag
               required: true
               schema:
                 type: string
@@ -921,7 +921,7 @@ paths:
                 required: [$schema, $defs]
                 additionalProperties: true
         "304":
-          description: as the client has it
+          description: the client's copy is still valid
           headers:
             ETag:
               required: true
@@ -951,7 +951,7 @@ paths:
           description: ECMAScript
           headers:
             ETag:
-              description: strong
+              description: a strong tag
               required: true
               schema:
                 type: string
@@ -964,7 +964,7 @@ paths:
               schema:
                 type: string
         "304":
-          description: as the client has it
+          description: the client's copy is still valid
           headers:
             ETag:
               required: true
@@ -984,10 +984,10 @@ paths:
       operationId: health
       tags: [admin]
       security: []
-      summary: Whether the process lives.
+      summary: Whether the process is alive.
       responses:
         "200":
-          description: it does
+          description: the process is alive
           content:
             application/json:
               schema:
@@ -1001,11 +1001,11 @@ paths:
       operationId: readiness
       tags: [admin]
       security: []
-      summary: Whether the node takes reads, or taps. A full disk ends taps only.
+      summary: Whether the node is ready for reads, or for taps. A full disk stops only taps.
       parameters:
         - name: for
           in: query
-          description: what is to be sent there
+          description: the kind of request to check
           schema:
             type: string
             enum: [reads, writes]
@@ -1028,10 +1028,10 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: What the node counts and measures, for Prometheus; docs/metrics.md says what each name means.
+      summary: The node's metrics, for Prometheus. docs/metrics.md explains them.
       responses:
         "200":
-          description: all of it; as OpenMetrics for who asks for that by name
+          description: all metrics; as OpenMetrics if `Accept` names that format
           content:
             text/plain:
               schema:
@@ -1062,7 +1062,7 @@ paths:
             default: 10
       responses:
         "200":
-          description: the hottest first; what got less than a thousandth of all taps may be missing
+          description: the hottest post first; a post with less than a thousandth of all taps may be missing
           content:
             application/json:
               schema:
@@ -1080,10 +1080,10 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: The node in one screen.
+      summary: An overview of the node.
       responses:
         "200":
-          description: how it does
+          description: the node's status
           content:
             application/json:
               schema:
@@ -1102,7 +1102,7 @@ paths:
       summary: The node's links.
       responses:
         "200":
-          description: one entry a link
+          description: one entry for each link
           content:
             application/json:
               schema:
@@ -1118,10 +1118,10 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: All replicas that ever were, as far as this node has heard.
+      summary: All current and former replicas that this node knows.
       responses:
         "200":
-          description: one entry a replica, sorted
+          description: one entry for each replica, sorted
           content:
             application/json:
               schema:
@@ -1137,10 +1137,10 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Each shard boiled down, to compare nodes. Reads the whole store.
+      summary: A digest of each shard, to compare nodes. Reads the whole store.
       responses:
         "200":
-          description: one entry a shard; where vectors are equal, digests are
+          description: one entry for each shard; equal vectors must have equal digests
           content:
             application/json:
               schema:
@@ -1161,7 +1161,7 @@ paths:
       summary: The effective settings, secrets masked.
       responses:
         "200":
-          description: by name
+          description: the settings by name
           content:
             application/json:
               schema:
@@ -1177,7 +1177,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Take a replica out of the cluster, for good.
+      summary: Remove a replica from the cluster permanently.
       requestBody:
         required: true
         content:
@@ -1186,13 +1186,13 @@ paths:
               $ref: "#/components/schemas/Retirement"
       responses:
         "200":
-          description: it is retired, and a second member knows it, or there is none
+          description: the replica is retired, and a second member knows it or no second member exists
           content:
             application/json:
               schema:
                 $ref: "#/components/schemas/Retired"
         "202":
-          description: it is retired, and nobody but this node knows it yet
+          description: the replica is retired, but only this node knows it so far
           content:
             application/json:
               schema:
@@ -1218,7 +1218,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Copy the store into a new directory below backup-dir, while taps go on. Answers when the copy is durable.
+      summary: Copy the store to a new directory below backup-dir while taps continue. Answers when it is durable.
       requestBody:
         required: true
         content:
@@ -1227,7 +1227,7 @@ paths:
               $ref: "#/components/schemas/BackupName"
       responses:
         "200":
-          description: all that was acknowledged before the call is in it
+          description: the backup contains all taps that were acknowledged before the call
           content:
             application/json:
               schema:
@@ -1251,7 +1251,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Hold the store against its laws; repair what this node may repair, if asked.
+      summary: Check the store against its laws. On request, repair what this node may repair.
       requestBody:
         required: true
         content:
@@ -1260,7 +1260,7 @@ paths:
               $ref: "#/components/schemas/AuditRequest"
       responses:
         "202":
-          description: it is under way
+          description: the audit has started
           headers:
             Location:
               $ref: "#/components/headers/AuditLocation"
@@ -1273,7 +1273,7 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "409":
-          description: another one is under way
+          description: another audit is running
           headers:
             Location:
               $ref: "#/components/headers/AuditLocation"
@@ -1290,7 +1290,7 @@ paths:
       - name: audit
         in: path
         required: true
-        description: as `Location` says
+        description: the audit's id, from `Location`
         schema:
           type: string
     get:
@@ -1299,7 +1299,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: What an audit has found so far, or found. The last 64 are kept while the node runs.
+      summary: The findings of a running or finished audit. The node keeps the last 64 audits until it stops.
       responses:
         "200":
           description: the audit
@@ -1320,10 +1320,10 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: All faults in force. In development and chaos modes only.
+      summary: All active link faults. In development and chaos modes only.
       responses:
         "200":
-          description: by peer
+          description: the faults by peer
           content:
             application/json:
               schema:
@@ -1362,7 +1362,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Put a fault on a link, in place of the one before in that direction.
+      summary: Put a fault on a link. It replaces the previous fault in that direction.
       requestBody:
         required: true
         content:
@@ -1388,7 +1388,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Take all faults off a link.
+      summary: Remove all faults from a link.
       responses:
         "200":
           $ref: "#/components/responses/LinkFaults"
@@ -1407,7 +1407,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: How far the node's clock was set wrong. In development and chaos modes only.
+      summary: The offset that was put on the node's clock. In development and chaos modes only.
       responses:
         "200":
           $ref: "#/components/responses/ClockOffset"
@@ -1421,7 +1421,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Set the node's clock wrong; 0 sets it right.
+      summary: Put an offset on the node's clock. 0 removes it.
       requestBody:
         required: true
         content:
@@ -1446,7 +1446,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: What was put on the node's disk. In development and chaos modes only.
+      summary: The faults that were put on the node's disk. In development and chaos modes only.
       responses:
         "200":
           $ref: "#/components/responses/DiskFault"
@@ -1460,7 +1460,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Make the node's disk slow, or have its writes fail; what is not named is as of a sound disk.
+      summary: Make the node's disk slow, or make its writes fail. An omitted member means no such fault.
       requestBody:
         required: true
         content:
@@ -1484,7 +1484,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Make the disk sound again.
+      summary: Remove all faults from the disk.
       responses:
         "200":
           $ref: "#/components/responses/DiskFault"
@@ -1501,12 +1501,12 @@ components:
       scheme: bearer
       bearerFormat: JWT
       description: >-
-        HS256, RS256 or ES256; `sub` is the user, `scope` a text with spaces or an array, `exp` has to be there. Where a scope is needed,
-        the operation names it
+        HS256, RS256 or ES256. `sub` is the user. `scope` is an array, or a text with spaces between the scopes. `exp`
+        is required. An operation that needs a scope names it.
     adminToken:
       type: http
       scheme: bearer
-      description: as it stands in `admin-token-file`; not needed for `/healthz` and `/readyz`
+      description: the token in `admin-token-file`; not needed for `/healthz` and `/readyz`
   parameters:
     post:
       name: post
@@ -1519,7 +1519,7 @@ components:
       name: post
       in: query
       required: true
-      description: as in a path; may hold slashes and commas
+      description: a post's id, as in a path; it may contain slashes and commas
       schema:
         $ref: "#/components/schemas/Id"
     posts:
@@ -1527,8 +1527,8 @@ components:
       in: query
       required: true
       description: >-
-        up to 200 posts, with commas between them (encoded or not), or the parameter once for each. An id that has a comma itself is
-        asked for by `POST /v1/likes:lookup`
+        Up to 200 posts. Separate them with commas (encoded or not), or repeat the parameter. For an id that contains a
+        comma, use `POST /v1/likes:lookup`.
       style: form
       explode: false
       schema:
@@ -1541,27 +1541,28 @@ components:
       name: X-User-Id
       in: header
       description: >-
-        who asks, under `auth none`; UTF-8 as it is, and refused with a question mark, which many clients send in place of other
-        characters. Not looked at under `auth jwt`
+        The user's id under `auth none`, as plain UTF-8. An id with a question mark is refused, because many clients
+        send one for characters that they cannot write. Ignored under `auth jwt`.
       schema:
         $ref: "#/components/schemas/Id"
     userQuery:
       name: user
       in: query
-      description: the same, where headers cannot be set, and for every id that is not ASCII
+      description: the same as `X-User-Id`, for clients that cannot set headers, and for ids that are not ASCII
       schema:
         $ref: "#/components/schemas/Id"
     session:
       name: Likewise-Session
       in: header
-      description: as it was last received, from whichever node
+      description: the last session token that the client received, from any node
       schema:
         type: string
         maxLength: 512
     lastEventId:
       name: Last-Event-ID
       in: header
-      description: what a browser sends that connects again. Whatever it is, the count of now comes first; there is no history
+      description: >-
+        Browsers send this when they reconnect. The stream has no history, and always begins with the current count.
       schema:
         type: string
     limit:
@@ -1575,13 +1576,13 @@ components:
     cursor:
       name: cursor
       in: query
-      description: the `next_cursor` of the page before
+      description: the `next_cursor` of the previous page
       schema:
         type: string
     tapAge:
       name: Likewise-Tap-Age
       in: header
-      description: how many milliseconds ago the finger tapped
+      description: how many milliseconds ago the user tapped
       schema:
         type: integer
         minimum: 0
@@ -1590,8 +1591,9 @@ components:
       name: Likewise-Tap-Time
       in: header
       description: |
-        When the finger tapped, in milliseconds since 1970, by the clock that `Date` in the answers shows. So the tap is as old as
-        it is, however long it was on its way. Less than two seconds, or a time in the future, is now; more than a day is refused.
+        When the user tapped, in milliseconds since 1970, by the clock that `Date` in the answers shows. With this, the
+        tap's age includes its time on the way. An age below two seconds, or a time in the future, counts as now. An age
+        above a day is refused.
       schema:
         type: integer
         format: int64
@@ -1599,24 +1601,24 @@ components:
       name: Idempotency-Key
       in: header
       description: |
-        1 to 128 printable ASCII characters, bare or as a quoted string. The tap is done once, and its answer given again as often
-        as it comes, for at least a day, by the node that took it.
+        1 to 128 printable ASCII characters, bare or as a quoted string. The node applies the tap once. For at least a
+        day, that node gives the same answer to each repetition.
       schema:
         type: string
         minLength: 1
   headers:
     AuditLocation:
       required: true
-      description: where to look at it
+      description: the URL of the audit
       schema:
         type: string
     PreferenceApplied:
-      description: there, if a strict unlike was asked for
+      description: present if the request asked for a strict unlike
       schema:
         type: string
         const: handling=strict
     Replayed:
-      description: there, and true, if this answer was given before under the same key
+      description: present and true if this answer was given before for the same key
       schema:
         type: string
         const: "true"
@@ -1626,7 +1628,7 @@ components:
         type: integer
         minimum: 1
     Challenge:
-      description: RFC 6750; with 401, and with 403 where a scope is lacking
+      description: RFC 6750; sent with 401, and with 403 if a scope is missing
       schema:
         type: string
       example: Bearer error="insufficient_scope", scope="inspect"
@@ -1652,10 +1654,10 @@ components:
             $ref: "#/components/schemas/Tap"
     Events:
       description: |
-        Server-sent events, until either side ends it. First `retry`, then at once the count of each post, then `event: count` at
-        most once a `live-tick` for a post, and only when its count has changed. Each `live-beat` (15 s) one of the counts comes
-        again though it is the same. `data` is `{"post","count","display","approx"}`. A post whose count is hidden from the viewer
-        is silent.
+        Server-sent events, until either side ends the stream. The node first sends `retry` and the count of each post.
+        After that it sends `event: count` when a count has changed, at most once a `live-tick` for each post. Every
+        `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`. A post whose
+        count is hidden from the viewer has no events.
       headers:
         X-Accel-Buffering:
           required: true
@@ -1670,27 +1672,28 @@ components:
             pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)\\}\\n\\n)*$"
     Feed:
       description: |
-        Events in the order of the log, each once. As `text/event-stream` it goes on until either side ends it: first `retry`, then
-        each event with its cursor as `id`, its type as `event` and the same JSON as `data`, and every 15 s an `id` without an event.
+        Events in the order of the log, each once. A `text/event-stream` continues until either side ends it. It begins
+        with `retry`. Each event has its cursor as `id`, its type as `event`, and its JSON as `data`. Every 15 s the
+        node sends an `id` without an event.
       headers:
         Likewise-Cursor:
-          description: where to go on; with a page only
+          description: the cursor for the next request; only for pages
           schema:
             type: string
         Likewise-More:
-          description: whether there is more now, which may be so although no event came; with a page only
+          description: whether there is more to read now, which can be true for an empty page; only for pages
           schema:
             type: string
             enum: ["true", "false"]
         X-Accel-Buffering:
-          description: tells nginx to pass events on as they come; for who follows only
+          description: tells nginx to pass events on as they come; only for streams
           schema:
             type: string
             const: "no"
       content:
         application/x-ndjson:
           schema:
-            description: lines, each of them JSON as `contentSchema` says
+            description: lines of JSON; `contentSchema` describes one line
             type: string
             contentMediaType: application/x-ndjson
             contentSchema:
@@ -1700,11 +1703,11 @@ components:
             type: string
             pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
     EventsGone:
-      description: "`events-gone`: what comes next is not kept any more, or this node started over as another replica"
+      description: "`events-gone`: the next events are no longer kept, or this node started over as another replica"
       headers:
         Likewise-Cursor:
           required: true
-          description: where to go on, as `oldest` says too
+          description: the cursor to continue with; the same as `oldest`
           schema:
             type: string
       content:
@@ -1712,7 +1715,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     TapRefused:
-      description: "`not-liked`, or `tap-in-flight`, which is worth another try"
+      description: "`not-liked` or `tap-in-flight`; after `tap-in-flight`, try again"
       headers:
         Preference-Applied:
           $ref: "#/components/headers/PreferenceApplied"
@@ -1725,7 +1728,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Readiness:
-      description: 200 if it is ready, else 503
+      description: 200 if the node is ready, else 503
       content:
         application/json:
           schema:
@@ -1743,20 +1746,20 @@ components:
           schema:
             $ref: "#/components/schemas/ClockOffset"
     DiskFault:
-      description: what is on the disk now
+      description: the faults on the disk now
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/DiskFault"
     Unauthorized:
-      description: under `auth jwt` a token is needed, or the one that is there is bad
+      description: under `auth jwt`, the token is missing or not valid
       headers:
         WWW-Authenticate:
           $ref: "#/components/headers/Challenge"
         Retry-After:
           description: >-
-            in seconds; only where the same token may be believed later: no key of this node has signed it, and a new key
-            may be on its way, or it is not valid yet
+            In seconds. Present only if the node may accept the same token later: the token is not valid yet, or no key
+            of this node has signed it and a new key may be on its way.
           schema:
             type: integer
             minimum: 1
@@ -1787,7 +1790,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     TryAgain:
-      description: not at the moment; nothing happened, but for `outcome-unknown`, where the tap may count
+      description: Try again later. Nothing happened, except with `outcome-unknown`, where the tap may count.
       headers:
         Retry-After:
           required: true
@@ -1803,11 +1806,11 @@ components:
       description: RFC 9457
       headers:
         Allow:
-          description: with 405, what can be done there
+          description: with 405, the allowed methods
           schema:
             type: string
         Accept:
-          description: with 415, which type the body has to be of
+          description: with 415, the required type of the body
           schema:
             type: string
         Accept-Encoding:
@@ -1825,22 +1828,22 @@ components:
   schemas:
     Event:
       description: |
-        One move of this replica's own credit. Over all replicas' feeds the deltas of a post add up to its count once all is at
-        rest, but for replicas that are retired.
+        One change of this replica's own credit. At rest, the deltas of a post in the feeds of all replicas add up to
+        its count. Retired replicas are the exception.
       type: object
       required: [cursor, event_id, type, post, delta, at, version, region, replica]
       properties:
         cursor:
-          description: where to go on for whoever has seen this event
+          description: the cursor to continue after this event
           type: string
         event_id:
           description: always the same for the same event
           type: string
         type:
           description: |
-            `like_created` and `like_removed`: a tap here that changed something. `count_corrected`: another's tap won, and this
-            replica took back what it had counted, or gave back what it had taken. `replica_retired`: from now on the part of that
-            replica has no events; read the counts again that you keep
+            `like_created` and `like_removed`: a tap on this replica changed something. `count_corrected`: a tap on
+            another replica won, so this replica undid what it had added or subtracted. `replica_retired`: changes to
+            that replica's part have no more events, so read your stored counts again.
           type: string
           enum: [like_created, like_removed, count_corrected, replica_retired]
         post:
@@ -1849,7 +1852,8 @@ components:
         user:
           type: string
         delta:
-          description: 1, −1, of corrections any number but 0, seldom beyond 2; 0 with `replica_retired`
+          description: >-
+            1 or −1 for a tap. For a correction any number except 0, rarely beyond 2. 0 with `replica_retired`.
           type: integer
         post_author:
           description: the post's author as this node knows them now
@@ -1858,12 +1862,12 @@ components:
           description: the time in `version`; null with `replica_retired`
           type: [string, "null"]
         version:
-          description: of the tap; of a correction, when it was written. Null with `replica_retired`
+          description: the version of the tap, or when the correction was written; null with `replica_retired`
           type: [string, "null"]
         region:
           type: string
         replica:
-          description: who has counted; with `replica_retired`, who is retired
+          description: the replica that counted; with `replica_retired`, the retired replica
           type: string
     Id:
       description: 1 to 128 bytes of UTF-8 without control characters
@@ -1889,10 +1893,10 @@ components:
         liked:
           type: boolean
         changed:
-          description: whether this tap changed it, judged by the register and the session together
+          description: whether this tap changed the like, judged by the register and the session together
           type: boolean
         superseded:
-          description: there, and true, if the tap came late and something newer stood
+          description: present and true if the tap came late and a newer tap exists
           type: boolean
           not: {const: false}
         count:
@@ -1904,14 +1908,15 @@ components:
         hidden:
           $ref: "#/components/schemas/Hidden"
         version:
-          description: opaque; text order is the order in which taps win. Null where something newer stands that only the session knows
+          description: >-
+            Opaque. The tap whose version is larger as text wins. Null if only the session knows the newer tap.
           type: [string, "null"]
           pattern: '^[0-9a-f]{16}@.+$'
         durability:
           type: string
           enum: [node, region]
         current:
-          description: only in an answer that is given again, where the state has moved on since; whether the user likes the post now
+          description: whether the user likes the post now; only in a repeated answer, if the like has changed since
           type: boolean
     PostCount:
       type: object
@@ -1935,7 +1940,7 @@ components:
         hidden:
           $ref: "#/components/schemas/Hidden"
         sample:
-          description: the first three likers by user id; empty for whoever lacks a scope that they are hidden by
+          description: the first three likers by user id; empty if the caller lacks the scope to see them
           type: array
           maxItems: 3
           items:
@@ -1968,16 +1973,18 @@ components:
         hide_counts:
           type: boolean
     NextCursor:
-      description: for the next page; null at the end. Opaque, good for the same list at any node of the cluster
+      description: >-
+        An opaque cursor for the next page, or null at the end. It is valid for the same list at any node of the
+        cluster.
       type: [string, "null"]
     AsOf:
       description: >-
-        all regions' acknowledged taps up to this are included, as far as this node knows; 1970 while it joins and has not
-        yet what its cluster has
+        The answer includes the acknowledged taps of all regions up to this time, as far as this node knows. It is 1970
+        while the node joins and does not have its cluster's data yet.
       type: string
       format: date-time
     Behind:
-      description: regions that were not heard of for 5 s
+      description: regions from which no data has arrived for 5 s
       type: array
       items:
         type: string
@@ -2006,11 +2013,11 @@ components:
           $ref: "#/components/schemas/BySession"
     BySession:
       description: >-
-        there, and true, where only `Likewise-Session` knows of the user's last tap: `liked` and `count` have it, a count
-        that is read without a user, or pushed, has not yet
+        Present and true if only `Likewise-Session` knows the user's last tap. `liked` and `count` include that tap.
+        Anonymous reads and pushed counts do not include it yet.
       type: boolean
     Hidden:
-      description: there, and true, where the author or the viewer hides the count
+      description: present and true if the author or the viewer hides the count
       type: boolean
       not: {const: false}
     Count:
@@ -2018,7 +2025,7 @@ components:
       format: int64
       minimum: 0
     Display:
-      description: as people read it, like `9,999` or `2.34M`
+      description: the count formatted for people, like `9,999` or `2.34M`
       type: string
     Approx:
       description: whether `display` leaves digits out
@@ -2049,7 +2056,7 @@ components:
         hidden:
           $ref: "#/components/schemas/Hidden"
         applied:
-          description: how much of each replica's log is in it; several numbers with commas where a post is spread
+          description: how much of each replica's log is included; several numbers with commas if the post is spread
           type: object
           additionalProperties:
             type: string
@@ -2083,7 +2090,7 @@ components:
           items:
             type: string
         warnings:
-          description: what an operator has to see to although the node is ready, each a sentence that says what to do
+          description: problems that need an operator although the node is ready; each sentence says what to do
           type: array
           items:
             type: string
@@ -2121,7 +2128,7 @@ components:
       required: [replica, region, address, state, reason, dialled, lag_records, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]
       properties:
         replica:
-          description: its address while its id is not known
+          description: the peer's replica id, or its address while the id is unknown
           type: string
         region:
           type: string
@@ -2156,26 +2163,26 @@ components:
           type: string
         known_by:
           type: array
-          description: the other members that have said that they know, sorted
+          description: the other members that have confirmed the retirement, sorted
           items:
             type: string
         safe:
           type: boolean
-          description: whether the loss of this node's disk would not undo it
+          description: whether the retirement would survive the loss of this node's disk
     Backup:
       type: object
       required: [replica, at, bytes, name, path]
       properties:
         replica:
           type: string
-          description: whose store it is
+          description: the replica whose store was copied
         at:
           type: string
           format: date-time
-          description: when it was begun, by this node's clock
+          description: when the backup began, by this node's clock
         bytes:
           type: integer
-          description: what its files take; on the same file system some of that is shared with the store
+          description: the size of its files; on the same file system, it shares some of them with the store
         name:
           type: string
         path:
@@ -2218,13 +2225,13 @@ components:
       additionalProperties: false
       properties:
         posts:
-          description: which posts; all if there are none
+          description: the posts to check; all posts if none is given
           type: array
           maxItems: 1000
           items:
             $ref: "#/components/schemas/Id"
         repair:
-          description: put right this node's own columns and the rows of members' lists
+          description: repair this node's own columns and the rows of users' lists
           type: boolean
           default: false
     Audit:
@@ -2240,7 +2247,7 @@ components:
           description: why it failed or stopped
           type: string
         background:
-          description: whether nobody asked, but the time had come
+          description: whether the node started the audit by its schedule
           type: boolean
         repair:
           type: boolean
@@ -2259,7 +2266,7 @@ components:
         totals:
           $ref: "#/components/schemas/AuditTotals"
         shards:
-          description: those that were read to their ends
+          description: the shards that were read completely
           type: array
           items:
             $ref: "#/components/schemas/AuditedShard"
@@ -2268,12 +2275,12 @@ components:
         in_flight:
           $ref: "#/components/schemas/AuditFindings"
     AuditVector:
-      description: how much of each replica's log was applied in the moment that was looked at
+      description: how much of each replica's log was applied at the audited moment
       type: object
       additionalProperties:
         type: string
     AuditFindings:
-      description: the first 1,000
+      description: the first 1,000 findings
       type: array
       items:
         $ref: "#/components/schemas/AuditFinding"
@@ -2303,12 +2310,12 @@ components:
           maximum: 1
           default: 0
         bytes_per_second:
-          description: 0 for no bound
+          description: 0 for no limit
           type: integer
           minimum: 0
           default: 0
         for_ms:
-          description: after which it heals by itself; 0 for never
+          description: the fault ends by itself after this time; 0 for never
           type: integer
           minimum: 0
           default: 0
@@ -2391,7 +2398,7 @@ components:
         detail:
           type: string
         field:
-          description: the parameter, header or member at fault
+          description: the parameter, header or member that is wrong
           type: string
         oldest:
           description: with `events-gone`, the cursor before the oldest event that is kept and was not seen
@@ -2433,7 +2440,7 @@ components:
           format: date-time
         counter:
           type: integer
-          description: what tells apart versions of one microsecond
+          description: distinguishes versions within one microsecond
         region:
           type: string
         replica:
@@ -2489,7 +2496,7 @@ components:
       required: [line, detail]
       properties:
         line:
-          description: from 1
+          description: the line number, from 1
           type: integer
         detail:
           type: string
@@ -2500,18 +2507,18 @@ components:
         accepted:
           type: integer
         changed:
-          description: how many of those changed something
+          description: how many of the accepted taps changed something
           type: integer
         rejected:
           type: array
           items:
             $ref: "#/components/schemas/RejectedTap"
         version:
-          description: the highest; null if none was accepted
+          description: the highest version; null if no tap was accepted
           type: [string, "null"]
           pattern: '^[0-9a-f]{16}@.+$'
     BatchedTap:
-      description: one line
+      description: one line of a batch
       type: object
       required: [user, post, action]
       additionalProperties: false
@@ -2524,17 +2531,17 @@ components:
           type: string
           enum: [like, unlike]
         key:
-          description: as `Idempotency-Key`, of this user
+          description: the same as `Idempotency-Key`, for this user
           type: string
           minLength: 1
           maxLength: 128
         age_ms:
-          description: as `Likewise-Tap-Age`
+          description: the same as `Likewise-Tap-Age`
           type: integer
           minimum: 0
           maximum: 86400000
         tapped_at:
-          description: as `Likewise-Tap-Time`
+          description: the same as `Likewise-Tap-Time`
           type: integer
           format: int64
           minimum: 0
@@ -2609,7 +2616,7 @@ components:
           type: string
           enum: [up, down]
         unheard:
-          description: members that counts wait for and that this node has never heard of
+          description: members that counts wait for, and from which this node has never received data
           type: array
           items:
             type: string
@@ -2692,7 +2699,7 @@ components:
         name:
           type: string
           pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$"
-          description: what to call it, and its directory, which is empty or not there
+          description: the name of the backup and of its directory, which must be empty or not exist
     AllLinkFaults:
       type: object
       required: [links]
@@ -2771,29 +2778,29 @@ components:
       required: [live, credited, purged]
       properties:
         live:
-          description: that may be purged one day, as the last sweeps found them
+          description: tombstones that may be purged later, as counted by the last sweeps
           type: integer
         credited:
-          description: that stay until another tap replaces them
+          description: tombstones with credits; they stay until another tap replaces them
           type: integer
         purged:
-          description: since the node started
+          description: tombstones purged since the node started
           type: integer
     AuditState:
       type: object
       required: [drift_posts, checked_at, running, last]
       properties:
         drift_posts:
-          description: posts in which something was wrong when last looked at, and was not put right
+          description: posts in which the last check found an error that was not repaired
           type: integer
         checked_at:
-          description: up to when everything was looked at; null if some of it never was since the node started
+          description: everything was checked up to this time; null if a part was not checked since the node started
           type: [string, "null"]
           format: date-time
         running:
           type: boolean
         last:
-          description: where to look at the last audit that was begun
+          description: the URL of the audit that started last
           type: [string, "null"]
     ShardState:
       type: object
@@ -2826,7 +2833,7 @@ components:
         shards:
           type: integer
         rows:
-          description: registers, subjects with columns and rows of members' lists read
+          description: how many registers, subjects with columns, and rows of users' lists were read
           type: integer
     AuditTotals:
       type: object
@@ -2842,7 +2849,7 @@ components:
         in_flight:
           type: integer
         member_rows:
-          description: rows of members' lists looked through
+          description: how many rows of users' lists were checked
           type: integer
         kinds:
           type: object
@@ -2872,21 +2879,21 @@ components:
         post:
           type: [string, "null"]
         user:
-          description: whose list, for rows
+          description: for a row, the user whose list it belongs to
           type: string
         replica:
-          description: whose column
+          description: the replica that owns the column
           type: string
         expected:
-          description: what follows from the registers
+          description: the value that follows from the registers
           type: integer
         found:
           type: integer
         repaired:
-          description: put right, and seen to be
+          description: whether the error was repaired, and the repair was verified
           type: boolean
         detail:
-          description: why not, and what to do
+          description: why it was not repaired, and what to do
           type: string
         vector:
           $ref: "#/components/schemas/AuditVector"

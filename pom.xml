@@ -59,18 +59,18 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <zstd.version>1.5.7-28</zstd.version>
 
-    <!-- What the tests' JVM gets: a module adds its own in test.args, newer JDKs theirs in test.jdk.args. -->
+    <!-- Options for the tests' JVM. A module adds options in test.args, and newer JDKs in test.jdk.args. -->
     <test.heap>1g</test.heap>
     <test.args/>
     <test.jdk.args/>
-    <!-- Which tests run: all but those for which there is a profile: `privileged`, `containers`, `judges`. -->
+    <!-- All tests run, except those that have a profile: `privileged`, `containers`, `judges`. -->
     <test.groups/>
-    <!-- What is run by tests of containers. -->
+    <!-- The image that container tests run. -->
     <image>likewise</image>
-    <!-- What a rolling upgrade starts from: the image of the tag before, where there is one. -->
+    <!-- A rolling upgrade starts from this image: that of the previous tag, if there is one. -->
     <image.previous/>
     <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
-    <!-- Recorded like traces; tests that replay them skip, saying so, where the folder is missing. -->
+    <!-- Recorded like traces. If the folder is missing, tests that replay them are skipped with a message. -->
     <traces>${maven.multiModuleProjectDirectory}/../shared/traces</traces>
 
     <!-- Lint categories that only newer JDKs know; see the profiles at the end. -->
@@ -383,7 +383,7 @@
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>
-            <!-- A test jar without tests is still a test jar: others name it as a dependency. -->
+            <!-- Build the test jar even without tests, because other modules depend on it. -->
             <skipIfEmpty>false</skipIfEmpty>
           </configuration>
         </plugin>
@@ -462,7 +462,7 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Late, because it resolves the test jars of the modules before, which `mvn compile` does not make. -->
+          <!-- Runs late, because it needs the test jars of earlier modules, which `mvn compile` does not make. -->
           <execution>
             <id>dependencies</id>
             <phase>verify</phase>
@@ -500,8 +500,10 @@
   </build>
 
   <profiles>
-    <!-- Only the jars, for the launcher: no tests, no checks. The compiler stays as strict as ever, because
-         classes compiled leniently would not be compiled again by the next full build. -->
+    <!--
+      Builds only the jars, for the launcher: no tests, no checks. The compiler stays strict, because the next full
+      build would not compile these classes again.
+    -->
     <profile>
       <id>quick</id>
       <activation>
@@ -536,7 +538,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <!-- Only the image under test is run, no helpers from a registry; tests take away what they have made. -->
+                <!-- Runs only the image under test, and none from a registry. Tests clean up themselves. -->
                 <environmentVariables>
                   <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
                   <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
@@ -563,7 +565,7 @@
         <test.excluded.groups/>
       </properties>
     </profile>
-    <!-- Only the test suites of others, which are downloaded (110 MB) into node/target/judges. -->
+    <!-- Only the third-party test suites. They are downloaded (110 MB) into node/target/judges. -->
     <profile>
       <id>judges</id>
       <activation>
@@ -577,7 +579,7 @@
         <test.excluded.groups/>
       </properties>
     </profile>
-    <!-- Warnings about Javadoc comments and constructors that JDK 17 does not complain about; the rule is what 17 says. -->
+    <!-- Turns off warnings about Javadoc and constructors that JDK 17 does not have. JDK 17 sets the rules. -->
     <profile>
       <id>lint-21</id>
       <activation>
@@ -596,7 +598,9 @@
         <lint.newer>,-this-escape,-dangling-doc-comments</lint.newer>
       </properties>
     </profile>
-    <!-- Not tried yet: Error Prone is tied to the compiler's insides, and new warnings must not stop a user's build. -->
+    <!--
+      For untested JDKs. Error Prone depends on compiler internals, and new warnings must not stop a user's build.
+    -->
     <profile>
       <id>lint-26</id>
       <activation>

@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What the benches with several nodes measure with. HTTP is at ports P, P+1 and P+2, admin 1,000 below. It speaks HTTP over
- * plain sockets, as it shares the machine with what it measures.
+ * Takes the measurements for benchmarks with several nodes. HTTP is at ports P, P+1 and P+2, and the admin ports are
+ * 1,000 lower. It uses plain sockets to save processor time, because it shares the machine with the nodes.
  *
  * <pre>
  *   Probe counts P FILE     writes the likes of each post, as the node at P counts them
  *   Probe settled P         waits until every node has every record; prints the milliseconds it took
- *   Probe taps P SECONDS    100 likes a second at the node at P; prints their latencies, without the first two seconds
- *   Probe heal P FILE       the third node was cut off, FILE has the counts before that; heals, and prints when all counted
- *                           all, when all had all, and the latencies at the third
+ *   Probe taps P SECONDS    sends 100 likes a second to P; prints their latencies after the first two seconds
+ *   Probe heal P FILE       heals the cut of the third node (FILE has the counts before the cut); prints when all
+ *                           counts were right, when all records had arrived, and the third node's latencies
  * </pre>
  */
 public final class Probe {
@@ -42,7 +42,7 @@ public final class Probe {
     private static final Pattern LAG = Pattern.compile("\"lag_records\":(\\d+)");
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: *(\\d+)");
 
-    /** A connection that stays. */
+    /** A keep-alive connection. */
     private static final class Connection implements AutoCloseable {
         private final Socket socket;
         private final InputStream in;
@@ -120,8 +120,8 @@ public final class Probe {
     }
 
     /**
-     * 100 likes a second over {@link #TAPPERS} connections until it is over; each one's latency from when it was due,
-     * without each connection's first ones.
+     * Sends 100 likes a second over {@link #TAPPERS} connections until the run ends. A latency starts when the like was
+     * due. The first likes of each connection are not measured.
      */
     private static List<Double> taps(int port, AtomicBoolean over, int skipped) throws Exception {
         ExecutorService tappers = Executors.newFixedThreadPool(TAPPERS);
@@ -170,7 +170,7 @@ public final class Probe {
                 sorted[sorted.length - 1]);
     }
 
-    /** When the last answer came that lacked something; reading all posts of a busy node takes its time after that. */
+    /** The time of the last incomplete answer. The end of the pass would be too late: a busy node is slow to read. */
     private static long awaitCounts(int port, long[] expected) throws Exception {
         ExecutorService readers = Executors.newFixedThreadPool(3);
         List<Future<Long>> all = new ArrayList<>();
@@ -190,7 +190,7 @@ public final class Probe {
         long lacked = System.nanoTime();
         try (Connection node = new Connection(port)) {
             for (int first = 0; first < POSTS; first += ASKED_AT_ONCE) {
-                // What is counted stays counted, as only another post is tapped meanwhile.
+                // A complete count stays complete, because the taps go to another post meanwhile.
                 long[] want = Arrays.copyOfRange(expected, first, first + ASKED_AT_ONCE);
                 while (!Arrays.equals(counts(node, first), want)) {
                     lacked = System.nanoTime();

@@ -18,15 +18,15 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Many WebSockets that watch one post which is liked all the time, in a process of its own.
+ * Opens many WebSockets that watch one post, and likes the post continuously. Runs as a separate process.
  *
  * <pre>
  *   Sockets PORT SOCKETS TAPS_A_SECOND SECONDS TICK_MILLIS
  * </pre>
  *
- * Prints, for the time after the first two ticks: how many taps a second were acknowledged and how fast; how many messages came,
- * and how long one socket had to wait for its next (about a tick, if it gets one a tick); and how old the oldest tap was that a message showed for the first time, since
- * its acknowledgement: what a viewer has to wait for a tap that the node has promised.
+ * Measures after the first two ticks. Prints the rate and latency of taps, the number of messages, and the time between
+ * two messages on a socket (about a tick). Also prints how long viewers wait for a tap: the time since the
+ * acknowledgement of the oldest tap that a message shows for the first time.
  */
 public final class Sockets {
     private static final String POST = "hot";
@@ -41,14 +41,14 @@ public final class Sockets {
     private static final AtomicBoolean MEASURING = new AtomicBoolean();
     private static final AtomicBoolean OVER = new AtomicBoolean();
     private static final long START = System.nanoTime();
-    /** Other people in each run, or nothing would change. */
+    /** Each run needs new users, because repeated likes do not change the count. */
     private static final String RUN = Long.toString(System.currentTimeMillis(), 36);
 
     private static int micros() {
         return (int) TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - START);
     }
 
-    /** Milliseconds, counted. */
+    /** A histogram of milliseconds. */
     private static final class Histogram {
         private final AtomicLongArray counts = new AtomicLongArray(MILLIS_MAX);
 
@@ -93,7 +93,7 @@ public final class Sockets {
     private static final Histogram AGES = new Histogram();
     private static final Histogram GAPS = new Histogram();
 
-    /** One that watches. */
+    /** One socket that watches the post. */
     private static final class Watcher {
         private final SocketChannel channel;
         private final ByteBuffer in = ByteBuffer.allocate(4_096);
@@ -116,7 +116,7 @@ public final class Sockets {
             if (!head.toString().startsWith("HTTP/1.1 101")) {
                 throw new IOException("no socket: " + head);
             }
-            // What came behind the head is a greeting.
+            // The bytes after the HTTP header are the greeting.
             String text = "{\"type\":\"subscribe\",\"posts\":[\"" + POST + "\"]}";
             byte[] frame = new byte[6 + text.length()];
             frame[0] = (byte) 0x81;
@@ -199,7 +199,7 @@ public final class Sockets {
                 int now = micros();
                 ACKNOWLEDGED.compareAndSet(count, 0, now);
                 if (MEASURING.get()) {
-                    // From when it was due: what waits behind a slow one has waited too.
+                    // Measured from when the tap was due, to include the wait behind a slow tap.
                     TAPS.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - next));
                 }
                 next += pause;
@@ -267,7 +267,7 @@ public final class Sockets {
         for (int i = 0; i < sockets; i++) {
             watchers.add(new Watcher(port));
         }
-        // All that lives long is old before anything is measured: later collections of this process are short.
+        // Moves long-lived objects to the old generation now, so that collections during the measurement are short.
         System.gc();
         List<Thread> threads = new ArrayList<>();
         if (sockets > 0) {

@@ -5,8 +5,9 @@ import java.net.http.HttpResponse;
 import java.util.Arrays;
 
 /**
- * From the answer in one region to the count in another: java bench/Visible.java URL_A URL_B TAPS. Likes a new post in A and
- * asks B until it counts it; each question is a round trip of its own, so that is the resolution.
+ * Measures the time from the answer in one region to the count in another. Likes a new post in A, and polls B until B
+ * counts the like. The resolution is one round trip.
+ * Usage: java bench/Visible.java URL_A URL_B TAPS
  */
 public final class Visible {
     public static void main(String[] arguments) throws Exception {

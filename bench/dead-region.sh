@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A third region that is dead through many taps in the other two, with logs kept for 64 MiB only, and comes back.
+# One region is down while the other two take many taps. Then it comes back. Logs are limited to 64 MiB.
 # Usage: bench/dead-region.sh [TAPS]
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"

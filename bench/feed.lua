@@ -1,4 +1,5 @@
--- Pages of 20 posts, drawn by Zipf (s = 1) from 1,000,000, each asked for by one of 1,000,000 users. PAGES=no asks for nothing instead, at the same cost to this program.
+-- Reads pages of 20 posts, drawn by Zipf (s = 1) from 1,000,000, each for one of 1,000,000 users.
+-- PAGES=no calls the no-op route instead, at the same cost for wrk.
 local posts, pages = 1000000, 50000
 local drawn = {}
 local bare = os.getenv("PAGES") == "no"

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Pages of 20 posts for a user, out of 1,000,000 posts with 10,000,000 likes, beside the route that does nothing. Both by Zipf (s = 1).
+# Compares pages of 20 posts for a user with the no-op route. The store has 1,000,000 posts and 10,000,000 likes. Pages
+# and likes are drawn by Zipf (s = 1).
 # Usage: [DATA=DIR] bench/feed.sh [LIKES [ROUNDS [SECONDS [CONNECTIONS]]]]; needs wrk, curl and 1 GiB of disk.
-# What is in DIR stays there, and 0 likes measures with those that a run before has left.
+# DIR keeps the data. With 0 likes, the script uses the data of an earlier run.
 set -euo pipefail
 likes=${1:-10000000} rounds=${2:-3} seconds=${3:-20} connections=${4:-64} data=${DATA:-}
 source "$(dirname "${BASH_SOURCE[0]}")/read-node.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A cut that outlasts many taps on both sides, then the heal: three nodes on this machine, 10,000 posts.
+# Both sides of a cut take many taps, and then the cut heals. Three nodes on this machine, 10,000 posts.
 # Usage: bench/heal.sh [TAPS_A_SIDE]
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# One hot post, distinct users, 64 connections, durable before each answer: Likewise beside Redis with AOF always, in turn.
+# Measures Likewise and Redis (AOF always) alternately: one hot post, distinct users, 64 connections. Each tap is
+# durable before its answer.
 # Usage: bench/hot-post.sh [ROUNDS] [SECONDS] [CONNECTIONS]; needs wrk and redis-server. See docs/benchmarks.md.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An empty node joins a cluster of one that has one post with many likes.
+# An empty node joins a single node that has one post with many likes.
 # Usage: bench/join.sh [LIKES]
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# B10: many WebSockets on one post that is liked all the time. First taps alone, then with the sockets; then the sockets for long,
-# with the node's memory once a minute. Usage: bench/live.sh [SOCKETS] [TAPS A SECOND] [SECONDS] [LONG SECONDS].
+# Many WebSockets watch one post that is liked continuously. Measures taps alone, then with the sockets. A long run with
+# the sockets follows, and prints the node's memory once a minute.
+# Usage: bench/live.sh [SOCKETS] [TAPS A SECOND] [SECONDS] [LONG SECONDS]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 sockets=${1:-10000} taps=${2:-5000} seconds=${3:-60} long=${4:-600}

@@ -10,7 +10,7 @@ trap 'kill "${nodes[@]}" 2>/dev/null; wait 2>/dev/null; rm -rf "$scratch"' EXIT
 javac -d "$scratch" bench/Probe.java
 ./likewise --version >/dev/null # builds, if need be
 
-at() { # REGION: its number
+at() { # REGION: prints its number
   local k
   for k in 0 1 2; do if [ "${regions[k]}" = "$1" ]; then echo "$k"; fi; done
 }
@@ -18,7 +18,7 @@ start() {
   local region=$1 k peers=()
   k=$(at "$region")
   shift
-  # Those that run: one of the first is not ready before it has met one of its peers.
+  # The peers are the running nodes. A founder with peers is not ready before it has met one of them.
   for p in "${!nodes[@]}"; do peers+=(--peer "127.0.0.1:$((port + 1000 + $(at "$p")))"); done
   ./likewise node --cluster bench --region "$region" --name "$region-1" --data "$scratch/$region" --chaos true \
     --http "127.0.0.1:$((port + k))" --admin "127.0.0.1:$((port - 1000 + k))" --gossip "127.0.0.1:$((port + 1000 + k))" \

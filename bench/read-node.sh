@@ -1,4 +1,4 @@
-# Sourced by the benches of reads. Starts a node with nothing but HTTP on its mind, in $data, and stops it in the end.
+# Sourced by the benchmarks of reads. Starts a node without peers in $data, and stops it at the end.
 # $base is its HTTP API; measure NAME WRK-ARGUMENT... loads it for $seconds with $connections.
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scratch=$(mktemp -d)
@@ -12,7 +12,7 @@ until curl -sf -o /dev/null "$base/ping"; do
     sleep 0.2
 done
 
-like() { # likes, a line each, from stdin
+like() { # sends the likes from stdin, one on each line
     split -l 10000 --filter "curl -sf -o /dev/null -H 'Content-Type: application/x-ndjson' --data-binary @- $base/likes:batch" -
 }
 measure() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Reads of one hot post and of a page of 20 posts, beside the route that does nothing, in turn. Starts and stops a node of its own.
+# Measures alternately: reads of one hot post, pages of 20 posts, and the no-op route. Starts and stops its own node.
 # Usage: bench/reads.sh [ROUNDS [SECONDS [CONNECTIONS]]]; needs wrk and curl.
 set -euo pipefail
 rounds=${1:-3} seconds=${2:-4} connections=${3:-64}

@@ -1,4 +1,4 @@
--- Each request is another user's like of one of 10,000 posts, in turn; SIDE in the environment keeps two loads apart.
+-- Each request is a new user's like of the next of 10,000 posts. SIDE in the environment keeps two loads apart.
 local thread_number = 0
 function setup(thread)
   thread:set("id", thread_number)

@@ -13,7 +13,7 @@
   <description>The commands, and the executable jar.</description>
 
   <properties>
-    <!-- Which of RocksDB's libraries to unpack: this machine's; see the profiles at the end. -->
+    <!-- The RocksDB library to unpack for this machine. See the profiles at the end. -->
     <rocksdb.library>none</rocksdb.library>
   </properties>
 
@@ -90,9 +90,9 @@
             </configuration>
           </execution>
           <!--
-            Unpacked once and put on java.library.path, or RocksDB unpacks it at each start and leaves it in the temp
-            directory each time a node is killed. (ROCKSDB_SHAREDLIB_DIR is no help: there too it replaces the file at
-            each start, under the feet of other nodes that are starting.)
+            Unpacks RocksDB's library once, for java.library.path. Otherwise RocksDB unpacks it at each start, and each
+            killed node leaves a copy in the temp directory. ROCKSDB_SHAREDLIB_DIR does not help: RocksDB also replaces
+            the file there at each start, while other nodes may be loading it.
           -->
           <execution>
             <id>native</id>

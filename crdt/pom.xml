@@ -13,7 +13,7 @@
   <description>Pure values and laws. Depends on nothing.</description>
 
   <properties>
-    <!-- Quick builds too make the test jar, since others compile against it. -->
+    <!-- Quick builds also make the test jar, because other modules compile against it. -->
     <maven.test.skip>false</maven.test.skip>
   </properties>
 

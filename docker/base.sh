@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Makes a base image without a registry: Debian by debootstrap, with a Java runtime. Needs root, debootstrap and an engine.
-# Usage: docker/base.sh TAG. JAVA_25_HOME, or a JDK 25 under /usr/lib/jvm, is cut down to a runtime; else Debian's own Java 17.
+# Makes a base image without a registry: Debian by debootstrap, with a Java runtime. The runtime is made from
+# JAVA_25_HOME, or from a JDK 25 under /usr/lib/jvm. Without these, the image gets Debian's Java 17.
+# Usage: docker/base.sh TAG. Needs root, debootstrap and a container engine.
 set -euo pipefail
 tag=${1:?usage: docker/base.sh TAG}
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}

@@ -1,4 +1,4 @@
-# Three regions on one machine, each with its own network, joined by a network of its own for the links: cut a region off with
+# Three regions on one machine. Each has its own network, and one more network carries the links. To cut a region off:
 #
 #   docker network disconnect likewise_wan likewise_eu_1
 #
@@ -29,7 +29,7 @@ x-node: &node
 
 x-environment: &environment
   LIKEWISE_CLUSTER: prod
-  # The three found the cluster together, when two have met. One that has lost its volume joins the others instead.
+  # The cluster starts when two of the three founders have met. A node that has lost its volume joins the others.
   LIKEWISE_FOUND: "true"
   LIKEWISE_LOG_FORMAT: json
   LIKEWISE_BACKUP_DIR: /backups
@@ -80,7 +80,7 @@ services:
       wan: {aliases: [ap.wan]}
     secrets: [jwt, admin, authority, {source: ap-certificate, target: certificate}, {source: ap-key, target: key}]
 
-  # On the regions' own networks and not on the wide area one: a region that is cut off is still seen.
+  # Uses the regions' own networks, so that it can still scrape a region that is cut off.
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.53.3}
     command: ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
@@ -107,7 +107,7 @@ volumes:
   us:
   eu:
   ap:
-  # One for all here; regions of their own have one each.
+  # Shared by all regions here. Real regions have one each.
   backups:
   prometheus:
 
@@ -117,7 +117,7 @@ networks:
   ap:
   # Grafana asks Prometheus here, and reaches no node.
   watch:
-  # What is between regions: taken away, they are cut off from each other and go on serving.
+  # Connects the regions. Without it, they are cut off from each other, and continue to serve.
   wan:
 
 secrets:

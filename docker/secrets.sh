@@ -1,8 +1,8 @@
 #!/bin/sh
-# Makes what three regions need to trust each other and their callers, in a directory that is not in the image: an authority and a
-# certificate for each region, the secret of users' tokens, and the token of the admin ports. For trying things out: in
-# production certificates come from your own authority and are renewed. Needs openssl. Usage: secrets.sh CLUSTER REGION…
-# Into SECRETS, if that is set.
+# Creates the secrets for a cluster: a certificate authority, a certificate for each region, the secret for users'
+# tokens, and the token of the admin ports. Writes them to a directory outside the image, or to SECRETS if that is set.
+# Only for trying things out. In production, your own authority issues and renews the certificates.
+# Usage: secrets.sh CLUSTER REGION… Needs openssl.
 set -eu
 cluster=${1:?usage: secrets.sh CLUSTER REGION…}
 shift
@@ -26,7 +26,7 @@ for region; do
 done
 [ -f jwt.secret ] || openssl rand -hex 32 >jwt.secret
 [ -f admin.token ] || openssl rand -hex 32 >admin.token
-# The node in a container is another user than you; the directory is closed to others.
+# The node in a container runs as another user and must read the files. Other users cannot enter the directory.
 chmod 644 -- *
 chmod 600 authority.key
 echo "in $directory: authority.pem, jwt.secret, admin.token, and a certificate and key for: $*"

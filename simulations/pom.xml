@@ -37,7 +37,7 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- Chaos waits for what nodes come to, and keeps histories as JSON. -->
+    <!-- Chaos waits for nodes to reach a state, and stores histories as JSON. -->
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -53,7 +53,7 @@
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Regions in containers, which are found and taken away even where a test is killed. -->
+    <!-- Runs regions in containers. They are found and removed even if a test is killed. -->
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

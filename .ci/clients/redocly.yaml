@@ -1,5 +1,5 @@
 extends:
   - recommended-strict
 rules:
-  # It takes the `required` of an `if` for a mistake, as the members are described beside the `if`.
+  # This rule wrongly rejects `required` inside an `if` when the members are described beside the `if`.
   no-required-schema-properties-undefined: off

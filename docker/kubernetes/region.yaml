@@ -1,10 +1,12 @@
-# One region of a cluster: apply it in each region's own Kubernetes cluster, with REGION and the names of the others replaced.
+# One region of a cluster. Replace REGION and the names of the other regions, and apply this file in each region's own
+# Kubernetes cluster.
 #
 #   sed 's/REGION/eu/g' docker/kubernetes/region.yaml | kubectl apply -f -
 #
-# Needs two secrets: likewise-link (tls.crt, tls.key, ca.crt: the certificate names spiffe://prod/REGION, see docs/security.md) and
-# likewise-access (jwt.secret, admin.token). The first start of the whole cluster needs LIKEWISE_FOUND=true in one region or all.
-# Take it out afterwards: two regions that lose their volumes at once, and reach no other, would found a cluster anew.
+# Needs two secrets: likewise-link (tls.crt, tls.key, ca.crt) and likewise-access (jwt.secret, admin.token). The
+# certificate names spiffe://prod/REGION, see docs/security.md.
+# The first start of the whole cluster needs LIKEWISE_FOUND=true in one region or in all. Remove it afterwards.
+# Otherwise two regions that lose their volumes at once, and reach no other region, would start a new cluster.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +17,7 @@ spec:
   ports:
     - {name: http, port: 8080, targetPort: http}
 ---
-# What other regions dial: an address that they can reach, by whatever joins the clusters' networks.
+# Other regions connect to this service. It needs an address that they can reach from their networks.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,7 +25,7 @@ metadata:
   labels: {app.kubernetes.io/name: likewise}
 spec:
   type: LoadBalancer
-  # A node that starts has to be reached before it is ready: it may join by whoever dials it.
+  # Peers must reach a node before it is ready, because it may join through a peer that connects to it.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: likewise}
   ports:
@@ -34,7 +36,7 @@ kind: PodDisruptionBudget
 metadata:
   name: likewise
 spec:
-  # One node a region: it may be moved, one at a time; the other regions serve meanwhile.
+  # Each region has one node. Move only one node at a time; the other regions serve meanwhile.
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: likewise}
@@ -46,7 +48,7 @@ metadata:
   labels: {app.kubernetes.io/name: likewise}
 spec:
   serviceName: likewise
-  # A replica is one disk's; more nodes in a region come in a later version.
+  # A replica belongs to one disk. This version supports one node in a region.
   replicas: 1
   selector:
     matchLabels: {app.kubernetes.io/name: likewise}
@@ -54,13 +56,13 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: likewise}
       annotations:
-        # Whoever scrapes sends the admin port's token, see docker/prometheus/prometheus.yml.
+        # The scraper must send the admin port's token, see docker/prometheus/prometheus.yml.
         prometheus.io/scrape: "true"
         prometheus.io/port: "7080"
     spec:
-      # Else variables named after the services below come into the pod, which look like settings.
+      # Otherwise the pod gets variables named after the services, and they look like settings.
       enableServiceLinks: false
-      # Taps under way are answered, and peers told, before the end.
+      # Time for the node to answer running taps and tell its peers before it stops.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -92,7 +94,7 @@ spec:
             - {name: http, containerPort: 8080}
             - {name: admin, containerPort: 7080}
             - {name: gossip, containerPort: 9080}
-          # A store with a long log needs its time to open.
+          # A store with a long log takes time to open.
           startupProbe:
             httpGet: {path: /healthz, port: admin}
             periodSeconds: 2
@@ -101,8 +103,8 @@ spec:
             httpGet: {path: /healthz, port: admin}
             periodSeconds: 10
             failureThreshold: 3
-          # Answers for reads. A pod whose disk is full still serves counts, and refuses taps itself; with ?for=writes here the
-          # region would serve nothing.
+          # Checks reads only. A pod with a full disk still serves counts, and refuses taps itself. With ?for=writes
+          # here, the region would serve nothing.
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 2
@@ -134,7 +136,7 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}
-    # Backups are for when the volume above is lost: let the storage class be another one.
+    # Backups must survive the loss of the volume above, so use a different storage class.
     - metadata:
         name: backups
       spec:

@@ -1,4 +1,4 @@
-# Scrapes the three regions of docker/compose.yaml and loads the alerts. DeploymentTest holds it against them.
+# Scrapes the three regions of docker/compose.yaml and loads the alerts. DeploymentTest checks that the files agree.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -8,7 +8,7 @@ rule_files:
 
 scrape_configs:
   - job_name: likewise
-    # The admin port's token, as the nodes have it.
+    # The same admin token that the nodes use.
     authorization:
       credentials_file: /run/secrets/admin
     static_configs:

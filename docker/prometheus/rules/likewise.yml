@@ -1,12 +1,12 @@
 # Alerts for nodes of Likewise. Each has a runbook in docs/operations.md; tests are in ../tests, run by AlertsTest.
-# Runbooks are paths in this repository: put the address under which your operators read it in front of them.
-# Every expression but the one for all nodes keeps the label `instance`: a node is looked at as itself.
+# Runbook URLs are paths in this repository. Prefix them with the address at which your operators read it.
+# Each node is checked separately: every expression keeps the label `instance`, except the one for all nodes.
 groups:
   - name: likewise
     rules:
       - alert: LikewiseNodeDown
-        # `up` is what Prometheus itself notes of each scrape: a dead node says nothing. A target is a node if its job is
-        # called so, or if it has shown itself as one within a day, whatever its job is called.
+        # A dead node reports nothing, so this uses `up`, which Prometheus records for each scrape. A target is a node
+        # if the name of its job says so, or if it has shown a node's metrics within a day.
         expr: |
           up{job=~".*likewise.*"} == 0
           or
@@ -18,7 +18,7 @@ groups:
           summary: "{{ $labels.instance }} cannot be scraped: the node is dead, or cannot be reached"
           runbook_url: docs/operations.md#likewisenodedown
       - alert: LikewiseAllNodesDown
-        # Also where Prometheus forgets targets that are gone, as it does with pods: then there is no `up` of them.
+        # Also works if Prometheus forgets targets that are gone, as it does with pods. They have no `up` then.
         expr: absent(likewise_build_info)
         for: 1m
         labels:
@@ -32,7 +32,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} posts whose counts do not follow from their likes"
+          summary: "{{ $labels.instance }} has {{ $value }} posts whose counts do not match their likes"
           runbook_url: docs/operations.md#likewisecountdrift
       - alert: LikewiseViewStale
         expr: likewise_view_staleness_seconds > 10
@@ -40,7 +40,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not heard all of {{ $labels.region }} for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has not been up to date with {{ $labels.region }} for {{ $value | humanizeDuration }}"
           runbook_url: docs/operations.md#likewiseviewstale
       - alert: LikewiseShardImbalance
         # Shards of a node that is idle are not compared: chance alone makes them differ.
@@ -54,11 +54,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "shard {{ $labels.shard }} of {{ $labels.instance }} takes more than three times what the others take"
+          summary: "shard {{ $labels.shard }} of {{ $labels.instance }} takes more than three times as many taps as the others"
           runbook_url: docs/operations.md#likewiseshardimbalance
       - alert: LikewiseErrorBudgetFast
-        # At this rate a budget of thirty days is gone in two. Taps: 99.9 % below 100 ms; reads: 99.99 % below 50 ms.
-        # Twenty have to fail: in a quiet hour one that is late is a large share, and no reason to wake anybody.
+        # At this rate, the budget of thirty days lasts two days. Taps: 99.9 % below 100 ms; reads: 99.99 % below 50 ms.
+        # Twenty requests must fail. In a quiet hour, one late request is a large share, but no reason for an alert.
         expr: |
           (
             likewise:tap_errors:ratio_rate1h > 14.4 * 0.001 and likewise:tap_errors:ratio_rate5m > 14.4 * 0.001
@@ -73,7 +73,7 @@ groups:
           summary: "{{ $labels.instance }} fails or is late with {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
           runbook_url: docs/operations.md#likewiseerrorbudgetfast
       - alert: LikewiseErrorBudgetSlow
-        # At this rate it is gone in five days.
+        # At this rate, the budget lasts five days.
         expr: |
           (
             likewise:tap_errors:ratio_rate6h > 6 * 0.001 and likewise:tap_errors:ratio_rate30m > 6 * 0.001
@@ -104,7 +104,7 @@ groups:
           summary: "{{ $labels.instance }} takes no taps"
           runbook_url: docs/operations.md#likewisenotwritable
       - alert: LikewiseClockOffset
-        # Half of what max-clock-drift allows where nothing else is set.
+        # Half of the default of max-clock-drift.
         expr: abs(likewise_clock_offset_seconds) > 0.25
         for: 2m
         labels:
@@ -113,7 +113,7 @@ groups:
           summary: "the clocks of {{ $labels.instance }} and {{ $labels.peer }} differ by {{ $value }} s"
           runbook_url: docs/operations.md#likewiseclockoffset
       - alert: LikewiseShedding
-        # A client that calls too often is its own affair.
+        # Ignores rate limits: a client that calls too often is no problem of the node.
         expr: sum by (instance, reason) (rate(likewise_shed_total{reason!="rate"}[5m])) > 1
         for: 5m
         labels:
@@ -122,7 +122,7 @@ groups:
           summary: "{{ $labels.instance }} sheds {{ $value | humanize }} a second: {{ $labels.reason }}"
           runbook_url: docs/operations.md#likewiseshedding
       - alert: LikewiseLogNearLimit
-        # A log that is full of what everybody has is as it should be: someone has to lack records of it.
+        # A full log is normal if all peers have its records. So this fires only if a peer lacks records.
         expr: |
           likewise_log_bytes > 0.9 * likewise_log_limit_bytes
           and on (instance)
@@ -131,7 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the logs of {{ $labels.instance }} are nearly as large as they may be, and a peer still needs them"
+          summary: "the logs of {{ $labels.instance }} are near their size limit, and a peer still needs them"
           runbook_url: docs/operations.md#likewiselognearlimit
       - alert: LikewiseDiskNearFull
         expr: likewise_disk_free_bytes < 0.1 * likewise_disk_size_bytes
@@ -147,18 +147,18 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not looked at everything it holds for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has not audited all its data for {{ $value | humanizeDuration }}"
           runbook_url: docs/operations.md#likewiseauditoverdue
       - alert: LikewiseDigestMismatch
         expr: increase(likewise_digest_mismatches_total[15m]) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} and a peer hold other likes although they have applied the same records"
+          summary: "{{ $labels.instance }} and a peer have different likes although they have applied the same records"
           runbook_url: docs/operations.md#likewisedigestmismatch
       - alert: LikewiseCertificateEnds
-        # Three weeks before, or in the last fifth of a certificate that is made for less than fifteen weeks: those are
-        # renewed late. Nodes warn by the same two.
+        # Fires three weeks before expiry. Certificates that are valid for less than fifteen weeks are renewed later, so
+        # for them it fires in the last fifth. Nodes warn by the same two limits.
         expr: |
           likewise_certificate_remaining_seconds < 21 * 86400
           and
@@ -167,7 +167,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the certificate of {{ $labels.instance }} in {{ $labels.setting }} ends in {{ $value | humanizeDuration }}"
+          summary: "the certificate of {{ $labels.instance }} in {{ $labels.setting }} expires in {{ $value | humanizeDuration }}"
           runbook_url: docs/operations.md#likewisecertificateends
       - alert: LikewiseFilesUnusable
         expr: likewise_unusable_files > 0
@@ -175,10 +175,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot read keys or certificates that were changed; it does not start again with them"
+          summary: "{{ $labels.instance }} cannot read keys or certificates that were changed; a restart would fail"
           runbook_url: docs/operations.md#likewisefilesunusable
       - alert: LikewiseBackupOld
-        # Only where backups are made. Set it to twice the time between two of yours.
+        # Only for nodes that make backups. Set the limit to twice your backup interval.
         expr: likewise_backup_age_seconds > 2 * 86400
         for: 10m
         labels:
@@ -187,8 +187,8 @@ groups:
           summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
           runbook_url: docs/operations.md#likewisebackupold
 
-  # How many taps and reads failed or came late, and what share of all that is, by node. Answers of 4xx are as good as any: the
-  # client asked for them. Where none was good there is no series of good ones, so `or` puts a zero there.
+  # The number and share of failed or late taps and reads, by node. A 4xx answer is no failure, because the client
+  # caused it. Without good answers their series is missing, so `or` adds a zero.
   - name: likewise-error-budgets
     rules:
       - record: likewise:taps:increase5m

@@ -18,7 +18,7 @@ tests:
               instance: 'us-1'
               severity: 'critical'
             exp_annotations:
-              summary: 'us-1 has 2 posts whose counts do not follow from their likes'
+              summary: 'us-1 has 2 posts whose counts do not match their likes'
               runbook_url: docs/operations.md#likewisecountdrift
       - eval_time: 14m
         alertname: LikewiseCountDrift
@@ -37,7 +37,7 @@ tests:
               instance: 'us-1'
               severity: 'critical'
             exp_annotations:
-              summary: 'us-1 and a peer hold other likes although they have applied the same records'
+              summary: 'us-1 and a peer have different likes although they have applied the same records'
               runbook_url: docs/operations.md#likewisedigestmismatch
       - eval_time: 25m
         alertname: LikewiseDigestMismatch
@@ -62,5 +62,5 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 has not looked at everything it holds for 2h 16m 40s'
+              summary: 'us-1 has not audited all its data for 2h 16m 40s'
               runbook_url: docs/operations.md#likewiseauditoverdue

@@ -21,7 +21,7 @@ tests:
               region: 'eu'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 has not heard all of eu for 3m 10s'
+              summary: 'us-1 has not been up to date with eu for 3m 10s'
               runbook_url: docs/operations.md#likewiseviewstale
       - eval_time: 12m
         alertname: LikewiseViewStale
@@ -92,5 +92,5 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'the logs of us-1 are nearly as large as they may be, and a peer still needs them'
+              summary: 'the logs of us-1 are near their size limit, and a peer still needs them'
               runbook_url: docs/operations.md#likewiselognearlimit

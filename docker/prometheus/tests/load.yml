@@ -93,5 +93,5 @@ tests:
               severity: 'warning'
               shard: '3'
             exp_annotations:
-              summary: 'shard 3 of us-1 takes more than three times what the others take'
+              summary: 'shard 3 of us-1 takes more than three times as many taps as the others'
               runbook_url: docs/operations.md#likewiseshardimbalance

@@ -21,7 +21,7 @@ tests:
               setting: 'gossip-tls-cert-file'
               severity: 'warning'
             exp_annotations:
-              summary: 'the certificate of us-1 in gossip-tls-cert-file ends in 20d 0h 0m 0s'
+              summary: 'the certificate of us-1 in gossip-tls-cert-file expires in 20d 0h 0m 0s'
               runbook_url: docs/operations.md#likewisecertificateends
   - name: one of ninety days that is renewed a month before its end is no alert
     interval: 1h
@@ -48,7 +48,7 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 cannot read keys or certificates that were changed; it does not start again with them'
+              summary: 'us-1 cannot read keys or certificates that were changed; a restart would fail'
               runbook_url: docs/operations.md#likewisefilesunusable
       - eval_time: 7h
         alertname: LikewiseFilesUnusable

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A running node, from {@link #start} to {@link #close}. Safe for all threads.
  *
- * <p>When its replica must not continue, because its disk is in doubt or it is retired, the node replaces its {@link
- * NodeInstance} and keeps its addresses. All getters return parts of the current instance, so do not keep the results.
+ * <p>When its replica must not continue, because its disk is in doubt or it is retired, the node replaces its
+ * {@link NodeInstance} and keeps its addresses. All getters return parts of the current instance, so do not keep the
+ * results.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -66,8 +67,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts a node and returns when it takes requests. A node that still fetches its cluster's data refuses taps, see {@link
-     * NodeView#notReady}. Blocks for the disk.
+     * Starts a node and returns when it takes requests. A node that still fetches its cluster's data refuses taps, see
+     * {@link NodeView#notReady}. Blocks for the disk.
      *
      * @throws StartException if the settings do not fit: an address is in use, or the directory belongs to another node
      * @throws StoreException if the disk fails
@@ -77,7 +78,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts a node as {@link #start(NodeConfig)}; its public port also serves the console and all nodes of this process.
+     * Starts a node as {@link #start(NodeConfig)}; its public port also serves the console and all nodes of this
+     * process.
      *
      * @param regions the nodes of this process; nodes may be added later, this one too
      */
@@ -85,7 +87,9 @@ public final class Node implements AutoCloseable {
         return new Node(config, Optional.of(regions));
     }
 
-    /** An instance must not continue. A new thread replaces it, because the caller is one of the instance's own threads. */
+    /**
+     * An instance must not continue. A new thread replaces it, because the caller is one of the instance's own threads.
+     */
     private void ended(NodeInstance doubted, String why) {
         LOG.error("starting over: {}", why);
         new Thread(() -> startOver(doubted, why), "likewise-start-over").start();
@@ -175,8 +179,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Stops the node: refuses new taps, answers the taps under way, sends its records to a peer if one is up, and closes. Blocks
-     * within the limits of the settings. A second call does nothing.
+     * Stops the node: refuses new taps, answers the taps under way, sends its records to a peer if one is up, and
+     * closes. Blocks within the limits of the settings. A second call does nothing.
      */
     @Override
     public void close() {
@@ -190,8 +194,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * The nodes of one process, one a region, for development. One of them serves the console, and all the others under {@code
-     * /_dev/}. Safe for all threads.
+     * The nodes of one process, one per region, for development. One of them serves the console, and all the others
+     * under {@code /_dev/}. Safe for all threads.
      */
     public static final class LocalRegions implements Neighbours {
         private final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -217,7 +221,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * A node cannot start with these settings. The message is one sentence that says what to do; nothing is left running.
+     * A node cannot start with these settings. The message is one sentence that says what to do; nothing is left
+     * running.
      */
     public static final class StartException extends RuntimeException {
         private static final long serialVersionUID = 1L;

@@ -59,11 +59,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica's time on a node: the store, the engine, the links and the HTTP servers, from {@link #start} to {@link #close}.
- * Safe for all threads.
+ * The running parts of one replica: the store, the engine, the links and the HTTP servers, from {@link #start} to
+ * {@link #close}. Safe for all threads.
  *
- * <p>The start goes from the bottom up: store, writers, HTTP (its port is known, but it is not ready), links, taps. The stop
- * goes the other way, so that every acknowledged tap is durable and, if a peer is up, sent.
+ * <p>The start goes from the bottom up: store, writers, HTTP (its port is known, but it is not ready), links, taps. The
+ * stop goes the other way, so that every acknowledged tap is durable and, if a peer is up, sent.
  */
 final class NodeInstance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeInstance.class);
@@ -106,9 +106,7 @@ final class NodeInstance implements AutoCloseable {
                 self,
                 clock,
                 Stepper.Factory.replicas(
-                        config.replica(),
-                        self,
-                        () -> joining ? home.files().beginning() : Beginning.SETTLED),
+                        config.replica(), self, () -> joining ? home.files().beginning() : Beginning.SETTLED),
                 store,
                 home::reopen);
         tapRecovery = new TapRecovery(home, engine);
@@ -140,7 +138,7 @@ final class NodeInstance implements AutoCloseable {
         metrics = new NodeMetrics(sources(view, counters));
         engine.observe(metrics.turns());
         backend = new HttpBackend(
-                engine.taps(),
+                engine,
                 engine.reads(),
                 engine.receipts(),
                 engine.events(),
@@ -233,14 +231,13 @@ final class NodeInstance implements AutoCloseable {
         if (joining) {
             LOG.info(
                     home.files().beginning() == Beginning.FOUNDING
-                            ? "founding: waits until it has met a peer, which may have what this node lacks; dialling"
-                                    + " {}"
+                            ? "founding: waits for a peer, because the cluster may already have data; dialling {}"
                             : "joining: waits for a peer that seeds it; dialling {}",
                     config.peers().isEmpty() ? "the members it knows" : String.join(", ", config.peers()));
         }
         gossipAddress = links.start();
         engine.sendTo(links::send);
-        // Before the first tap, because stamps of a wrong clock win or lose wrongly for a long time.
+        // Compare clocks before the first tap, because stamps of a wrong clock win or lose wrongly for a long time.
         if (!links.awaitClockCompared(CLOCKS_MILLIS)) {
             LOG.warn("this node takes taps though not all peers have answered, so its clock may be wrong");
         }
@@ -258,7 +255,7 @@ final class NodeInstance implements AutoCloseable {
                 Addresses.advertised(adminAddress()),
                 Addresses.advertised(gossipAddress));
         if (config.settings().access().insecure()) {
-            LOG.warn("insecure: whoever reaches this node's addresses can do everything");
+            LOG.warn("insecure: every client that reaches this node's addresses can do everything");
         }
     }
 
@@ -284,10 +281,15 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private Gossip gossip(InetSocketAddress bound, LinkDriver driver) {
-        String link =
-                config.settings().node().advertiseGossip().map(Object::toString).orElseGet(() -> Addresses.advertised(bound));
+        String link = config.settings()
+                .node()
+                .advertiseGossip()
+                .map(Object::toString)
+                .orElseGet(() -> Addresses.advertised(bound));
         String scheme = config.settings().tls().certFile().isPresent() ? "https" : "http";
-        String url = config.settings().node().advertiseHttp()
+        String url = config.settings()
+                .node()
+                .advertiseHttp()
                 .orElseGet(() -> scheme + "://" + Addresses.advertised(httpAddress()));
         return new Gossip(
                 config.gossip(),
@@ -316,7 +318,7 @@ final class NodeInstance implements AutoCloseable {
         return gossipAddress;
     }
 
-    /** All that HTTP and embedding code use of this instance. */
+    /** The parts of this instance that HTTP and embedding code use. */
     HttpBackend backend() {
         return backend;
     }
@@ -339,8 +341,8 @@ final class NodeInstance implements AutoCloseable {
     }
 
     /**
-     * Notes durably that this replica must not continue, so that the next start replaces it. Reads go on until {@link #end}.
-     * Blocks for the disk; may be repeated.
+     * Notes durably that this replica must not continue, so that the next start replaces it. Reads go on until
+     * {@link #end}. Blocks for the disk; may be repeated.
      *
      * @throws UncheckedIOException if the note cannot be written
      * @throws StoreException if the disk has no room for another start
@@ -355,13 +357,15 @@ final class NodeInstance implements AutoCloseable {
             LOG.warn("Some taps are left without an answer");
         }
         http.drain();
-        boolean anyPeer = links.status().stream().anyMatch(peer -> peer.state().equals("up"));
+        boolean anyPeer = links.status().stream().anyMatch(PeerStatus::isUp);
         if (anyPeer && !engine.awaitSent(config.settings().serving().stopShipMillis())) {
             LOG.warn("Stopping with own records that no peer has; they are sent after the next start");
         }
     }
 
-    /** Stops at once: answers the taps under way, tells the peers, closes. Records that no peer has stay on the disk. */
+    /**
+     * Stops at once: answers the taps under way, tells the peers, closes. Records that no peer has stay on the disk.
+     */
     void end() {
         serving = false;
         watch.close();
@@ -377,7 +381,7 @@ final class NodeInstance implements AutoCloseable {
         metrics.close();
     }
 
-    /** Takes what links bring. On the links' event loop. */
+    /** Takes messages and events from the links. Runs on the links' event loop. */
     private final class Inbox implements ShardInbox {
         private final LinkLog log = new LinkLog(NodeInstance.this::isDialled, clock::ticks);
 

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Problems that an operator must solve although the node is ready: certificates that expire, key files that became unreadable,
- * a proxy that is limited like a single client. Each is a sentence that says what to do. The node's status lists all of them;
- * the log repeats each once a day. Safe for all threads.
+ * Problems that an operator must solve although the node is ready: certificates that expire, key files that became
+ * unreadable, a proxy that is limited like a single client. Each is a sentence that says what to do. The node's status
+ * lists all of them; the log repeats each once a day. Safe for all threads.
  */
 final class Warnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);

@@ -92,7 +92,12 @@ public record AuditReport(
      * @param kinds errors by kind
      */
     public record Totals(
-            long driftPosts, long drift, long repaired, long inFlight, long memberRows, Map<AuditFinding.Kind, Long> kinds) {
+            long driftPosts,
+            long drift,
+            long repaired,
+            long inFlight,
+            long memberRows,
+            Map<AuditFinding.Kind, Long> kinds) {
         public Totals {
             kinds = Collections.unmodifiableMap(new TreeMap<>(kinds));
         }
@@ -112,7 +117,8 @@ public record AuditReport(
      * @param post empty where a row cannot be read
      * @param user whose list has the wrong row; else empty
      * @param replica whose column is wrong; else empty
-     * @param expected the value that follows from the registers: a net count, or 1 or 0 for a row that must or must not exist
+     * @param expected the value that follows from the registers: a net count, or 1 or 0 for a row that must or must not
+     *     exist
      * @param found the value in the store
      * @param repaired whether it was repaired, and the repair was checked
      * @param detail why it was not repaired, and what to do

@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Audits of this node's store: columns against credits, members' lists against registers. Safe for all threads; never blocks. */
+/**
+ * Audits of this node's store: columns against credits, members' lists against registers. Safe for all threads; never
+ * blocks.
+ */
 public interface Audits {
     /** How many posts one audit can name. */
     int POSTS_MAX = 1_000;
@@ -42,7 +45,8 @@ public interface Audits {
      * What all audits together know about the store.
      *
      * @param driftPosts posts with an error that was not repaired
-     * @param checkedAt everything was audited at this time or later; empty if some part was never audited since the node started
+     * @param checkedAt everything was audited at this time or later; empty if some part was never audited since the
+     *     node started
      * @param running whether an audit runs
      * @param last id of the audit that began last; its path in JSON
      */

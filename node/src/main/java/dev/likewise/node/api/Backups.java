@@ -9,11 +9,12 @@ import java.util.regex.Pattern;
 /** Copies the node's store while the node takes taps. Safe for all threads; never blocks. */
 public interface Backups {
     /**
-     * Makes a copy for {@code likewise restore}. The copy has every tap that was acknowledged before this call. Only one copy is
-     * made at a time.
+     * Makes a copy for {@code likewise restore}. The copy has every tap that was acknowledged before this call. Only
+     * one copy is made at a time.
      *
      * @param name also the name of the directory, which must be empty or missing
-     * @return completes when the copy is durable. Fails with a {@link BackupException}; then partial files are removed if possible
+     * @return completes when the copy is durable. Fails with a {@link BackupException}; then partial files are removed
+     *     if possible
      */
     CompletionStage<Backup> backUp(BackupName name);
 
@@ -28,9 +29,11 @@ public interface Backups {
     record Backup(ReplicaId replica, Instant at, long bytes, String name, Path path) {}
 
     /**
-     * The name of a backup and of its directory. Such a name cannot leave the parent directory and is never a hidden file.
+     * The name of a backup and of its directory. Such a name cannot leave the parent directory and is never a hidden
+     * file.
      *
-     * @param text 1 to 128 ASCII letters, digits, {@code '.'}, {@code '_'} and {@code '-'}; the first is a letter or digit
+     * @param text 1 to 128 ASCII letters, digits, {@code '.'}, {@code '_'} and {@code '-'}; the first is a letter or
+     *     digit
      */
     record BackupName(String text) {
         /** The expected form, for messages. */

@@ -6,8 +6,8 @@ import dev.likewise.replication.feed.FeedPosition;
 import java.util.Set;
 
 /**
- * This replica's own log as events; only durable records. Safe for all threads. All methods but {@link #end} may read the disk,
- * and throw {@link dev.likewise.replication.store.StoreException} if they cannot.
+ * This replica's own log as events; only durable records. Safe for all threads. All methods but {@link #end} may read
+ * the disk, and throw {@link dev.likewise.replication.store.StoreException} if they cannot.
  */
 public interface EventLog {
     /** The position after the last durable event. Never blocks. */

@@ -8,8 +8,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /**
- * The receipts of this node. They stay here: no other node gets them. Each is kept for at least the setting {@code receipt-ttl}.
- * Safe for all threads; both methods may block for the disk.
+ * The receipts of this node. They stay here: no other node gets them. Each is kept for at least the setting
+ * {@code receipt-ttl}. Safe for all threads; both methods may block for the disk.
  */
 public interface Receipts {
     /**
@@ -27,8 +27,8 @@ public interface Receipts {
     void save(Receipt receipt);
 
     /**
-     * The answer to a tap with an idempotency key. The node writes it in the same commit as the tap, and gives the same answer when
-     * the tap comes again.
+     * The answer to a tap with an idempotency key. The node writes it in the same commit as the tap, and gives the same
+     * answer when the tap comes again.
      *
      * @param user the owner of the key; two users may have equal keys
      * @param fingerprint {@link TapRequest#fingerprint} of the tap
@@ -40,8 +40,8 @@ public interface Receipts {
         }
 
         /**
-         * The receipt of a tap that a replica took; empty if the tap has no idempotency key, or may be tried again because the clock
-         * refused it.
+         * The receipt of a tap that a replica took; empty if the tap has no idempotency key, or may be tried again
+         * because the clock refused it.
          *
          * @param spread whether the post is in several shards
          */

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The last taps of one user, newest first and at most one for each post. The user's client carries them from node to node, so that
- * each node can show taps that have not arrived there yet. Immutable.
+ * The last taps of one user, newest first and at most one for each post. The user's client carries them from node to
+ * node, so that each node can show taps that have not arrived there yet. Immutable.
  *
  * @param taps at most {@link #TAPS_MAX}
  */
@@ -63,7 +63,8 @@ public record Session(List<Tap> taps) {
     }
 
     /**
-     * What users see of their own like: the register, or their session if their last tap has not arrived at this node yet.
+     * What users see of their own like: the register, or their session if their last tap has not arrived at this node
+     * yet.
      *
      * @param liked whether the user likes the post
      * @param bySession whether the session is newer than the register

@@ -9,8 +9,10 @@ import dev.likewise.replication.replica.Outcome.TapResult;
  * What a tap has done.
  *
  * @param liked whether the user likes the post after the tap
- * @param version of the register after the tap; {@link Stamp#NEVER} if there is none, or if only the session knows it
- * @param count the post's count after the tap, at least 0; {@link #COUNT_UNKNOWN} in receipts of a post in several shards
+ * @param version the stamp of the register after the tap; {@link Stamp#NEVER} if there is none, or if only the session
+ *     knows it
+ * @param count the post's count after the tap, at least 0; {@link #COUNT_UNKNOWN} in receipts of a post in several
+ *     shards
  */
 public record TapOutcome(Kind kind, boolean liked, Stamp version, long count) {
     /** One shard writes the receipt, and it does not know what the others count. */
@@ -22,20 +24,20 @@ public record TapOutcome(Kind kind, boolean liked, Stamp version, long count) {
     public enum Kind {
         /** It changed the like. */
         CHANGED,
-        /** The like was so already. */
+        /** The like already had this state. */
         UNCHANGED,
-        /** It came late: a newer tap stands. */
+        /** It came late, and a newer tap wins. */
         SUPERSEDED,
         /** It was a strict unlike without a like. */
         NOT_LIKED
     }
 
     /**
-     * The outcome of a tap that a replica took. The user is told what changed for them: where their last tap has not arrived here
-     * yet, their session says what was before.
+     * The outcome of a tap that a replica took. It describes the change as the user sees it. If the user's last tap has
+     * not arrived here yet, the session gives the earlier state.
      *
      * @param result any but {@link TapResult.Kind#CLOCK_REFUSED}
-     * @param columns of the post, after the tap
+     * @param columns the columns of the post after the tap
      */
     public static TapOutcome of(TapRequest tap, TapResult result, PnVector columns) {
         SessionOverlay before = SessionOverlay.of(result.before(), tap.lastTap());

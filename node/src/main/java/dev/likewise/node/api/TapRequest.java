@@ -19,21 +19,21 @@ import java.util.Optional;
 public record TapRequest(
         RegisterKey key, boolean like, boolean strict, Session.Tap lastTap, Age age, Optional<ReceiptKey> receiptKey) {
     /**
-     * The age of a tap, and when the node got it. Both moments are as {@link System#nanoTime} has them.
+     * The age of a tap, and when the node got it. Both moments are values of {@link System#nanoTime}.
      *
      * @param micros age when the tap left its client, 0 for just now
      * @param arrivedAfter a moment before which the tap cannot have arrived; it may have waited unread since then
      * @param readAt when the node read the tap from its connection
      */
     public record Age(long micros, long arrivedAfter, long readAt) {
-        /** A tap of just now, which has not waited. */
+        /** The age of a new tap that has not waited. */
         public static Age now() {
             long now = System.nanoTime();
             return new Age(0, now, now);
         }
     }
 
-    /** A tap that no client's session or idempotency key is part of. */
+    /** A tap without a session or an idempotency key. */
     public static TapRequest plain(RegisterKey key, boolean like, Age age) {
         return new TapRequest(key, like, false, null, age, Optional.empty());
     }
@@ -47,8 +47,8 @@ public record TapRequest(
     }
 
     /**
-     * Tells apart two requests of one user under the same idempotency key. The age is no part of it, because a retry is older than
-     * the first try.
+     * Tells apart two requests of one user under the same idempotency key. The age is no part of it, because a retry is
+     * older than the first try.
      */
     public long fingerprint() {
         return SubjectHash.of((like ? "like " : strict ? "strict unlike " : "unlike ") + post());

@@ -32,7 +32,10 @@ public interface Taps {
         NOT_WRITABLE
     }
 
-    /** A tap that waits for its answer. The node calls either {@link #complete} or {@link #fail}, once, on the tap's executor. */
+    /**
+     * A tap that waits for its answer. The node calls either {@link #complete} or {@link #fail}, once, on the tap's
+     * executor.
+     */
     abstract class PendingTap extends Input.Tap {
         private final TapRequest request;
 

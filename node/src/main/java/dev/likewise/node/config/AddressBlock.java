@@ -19,7 +19,7 @@ public record AddressBlock(InetAddress first, int bits) {
     /**
      * Reads one address, or a block.
      *
-     * @throws IllegalArgumentException if the text is neither, or the address has bits behind the prefix
+     * @throws IllegalArgumentException if the text is neither, or the address has bits after the prefix
      */
     static AddressBlock parse(String text) {
         Matcher form = FORM.matcher(text);
@@ -30,15 +30,15 @@ public record AddressBlock(InetAddress first, int bits) {
         int most = first.getAddress().length * Byte.SIZE;
         int bits = form.group(2) == null ? most : Integer.parseInt(form.group(2));
         int lowest = number(first).getLowestSetBit();
-        if (bits > most || lowest >= 0 && lowest < most - bits) {
+        if (bits > most || (lowest >= 0 && lowest < most - bits)) {
             throw new IllegalArgumentException("no prefix of the address");
         }
         return new AddressBlock(first, bits);
     }
 
     /**
-     * The address that a text says; never looks up a name. An IPv4 address written as IPv6 becomes IPv4. {@code null} if the text is no
-     * address.
+     * Parses an address and never looks up a name. An IPv4 address written as IPv6 becomes IPv4. {@code null} if the
+     * text is no address.
      */
     public static InetAddress address(String text) {
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);

@@ -1,10 +1,10 @@
 package dev.likewise.node.config;
 
-/** How many letters have to be changed, added or taken away to make one word of another: for guessing what was meant. */
+/** The Levenshtein distance of two words. Error messages use it to suggest a name after a typing error. */
 public final class EditDistance {
     private EditDistance() {}
 
-    /** The number; works on UTF-16 units, for any length, in time proportional to the product of both. */
+    /** The number of UTF-16 units to change, add or remove. The time grows with the product of both lengths. */
     public static int of(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -77,15 +77,16 @@ public record HostPort(String host, int port) {
 
         private static String message(String setting, String address, String cause) {
             return isInUse(cause)
-                    ? setting + ": " + address + " is in use (expected: a free address; stop what listens there, or choose another"
+                    ? setting + ": " + address
+                            + " is in use (expected: a free address; stop what listens there, or choose another"
                             + " with --" + setting + " HOST:PORT)"
-                    : setting + ": cannot listen on " + address + " (" + reason(cause) + "): choose another address with --"
-                            + setting + " HOST:PORT";
+                    : setting + ": cannot listen on " + address + " (" + reason(cause)
+                            + "): choose another address with --" + setting + " HOST:PORT";
         }
 
         private static String reason(String cause) {
             if (cause.contains("permission denied")) {
-                return "this user may not: ports below 1024 are the system's";
+                return "permission denied: ports below 1024 need privileges";
             }
             if (cause.contains("cannot assign requested address")) {
                 return "no address of this machine";

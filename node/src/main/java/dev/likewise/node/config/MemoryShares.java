@@ -4,10 +4,10 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * How large caches and buffers are where nobody says so: together with the Java heap and the JVM itself they take nine tenths
- * of the memory that this process may have, which in a container is the container's limit. Whoever took more would be killed.
+ * The default sizes of caches and buffers, in bytes. With the Java heap and the JVM itself they take nine tenths of the
+ * process's memory limit. In a container that is the container's limit, and the kernel kills a process that takes more.
  *
- * @param countCache in the heap
+ * @param countCache published counts, in the heap
  * @param blockCache RocksDB's blocks, with indexes and filters
  * @param writeBuffer RocksDB's memtables; while they are flushed there may be as much again
  * @param direct network buffers and bodies
@@ -16,25 +16,25 @@ public record MemoryShares(long countCache, long blockCache, long writeBuffer, l
     private static final long MIB = 1L << 20;
     /** An estimate for classes, compiled code, the collector's tables and stacks. */
     static final long JVM = 160 * MIB;
-    /** Below this a node cannot work; a container that is so small is too small. */
+    /** The least memory outside the heap with which a node works. */
     private static final long OUTSIDE_LEAST = 64 * MIB;
 
     private static final MemoryShares HERE = of(
             ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize(),
             Runtime.getRuntime().maxMemory());
 
-    /** Those of this process. */
+    /** The shares of this process. */
     public static MemoryShares here() {
         return HERE;
     }
 
     /**
-     * @param limit what the process may have
-     * @param heap how large the Java heap may get
+     * @param limit the memory limit of the process, in bytes
+     * @param heap the largest size of the Java heap, in bytes
      */
     static MemoryShares of(long limit, long heap) {
         long outside = Math.max(OUTSIDE_LEAST, limit / 10 * 9 - heap - JVM);
-        // What is left of it is lost between blocks that malloc has given out.
+        // The shares leave a reserve for fragmentation in malloc.
         return new MemoryShares(
                 Math.min(128 * MIB, percent(25, heap)),
                 Math.min(256 * MIB, percent(35, outside)),

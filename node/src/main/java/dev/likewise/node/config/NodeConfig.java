@@ -1,19 +1,29 @@
 package dev.likewise.node.config;
 
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.node.config.SettingSources.Given;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.replica.ReplicaSettings;
+import java.io.IOException;
+import java.io.Reader;
 import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** All settings of a node, read and checked; see {@code docs/configuration.md}. Immutable. */
@@ -32,8 +42,10 @@ public final class NodeConfig {
         Map<String, List<?>> values = new TreeMap<>();
         ITEMS.forEach((name, item) -> values.put(name, read(item, given.get(name))));
         if (values.get("auth").contains("none")) {
-            // For development and load tests, which have one user and one address.
-            Stream.of("rate-user", "rate-address").filter(name -> !given.containsKey(name)).forEach(name -> values.put(name, List.of(0)));
+            // No rate limits by default: development and load tests have one user and one address.
+            Stream.of("rate-user", "rate-address")
+                    .filter(name -> !given.containsKey(name))
+                    .forEach(name -> values.put(name, List.of(0)));
         }
         ITEMS.values().stream()
                 .filter(item -> !item.setting().fixed())
@@ -50,7 +62,8 @@ public final class NodeConfig {
 
     /** The records that declare settings. */
     static Stream<Class<? extends Record>> parts() {
-        return Stream.of(Settings.class.getRecordComponents()).map(part -> part.getType().asSubclass(Record.class));
+        return Stream.of(Settings.class.getRecordComponents())
+                .map(part -> part.getType().asSubclass(Record.class));
     }
 
     /**
@@ -58,12 +71,12 @@ public final class NodeConfig {
      *
      * @param flags by name, without dashes; an empty list means {@code true}. {@code config} names the file
      * @param environment all variables of the process
-     * @throws IllegalArgumentException if a name is unknown, a value wrong or a combination impossible; one sentence that
-     *     names the setting, the value and what was expected
+     * @throws IllegalArgumentException if a name is unknown, a value wrong or a combination impossible; one sentence
+     *     that names the setting, the value and what was expected
      */
     public static NodeConfig parse(Map<String, List<String>> flags, Map<String, String> environment) {
         SettingSources sources = new SettingSources(flags, environment);
-        return new NodeConfig(sources.given(), sources.warnings());
+        return new NodeConfig(sources.given, sources.warnings);
     }
 
     /** The required settings, everything else by default; for {@link #with}. */
@@ -78,7 +91,7 @@ public final class NodeConfig {
     }
 
     /**
-     * This with other values for one setting, also for a fixed one. Without values the setting has its default again.
+     * A copy with other values for one setting, also for a fixed one. Without values the setting has its default again.
      * Throws like {@link #parse}.
      */
     public NodeConfig with(String name, String... changed) {
@@ -97,8 +110,8 @@ public final class NodeConfig {
     private static List<?> read(SettingItem item, Given given) {
         if (given == null) {
             if (item.isRequired()) {
-                throw new IllegalArgumentException(item.name() + ": is missing (expected: " + item.expected() + ", as --"
-                        + item.name() + " or " + item.environmentName() + ")");
+                throw new IllegalArgumentException(item.name() + ": is missing (expected: " + item.expected()
+                        + ", as --" + item.name() + " or " + item.environmentName() + ")");
             }
             return item.defaults();
         }
@@ -138,8 +151,9 @@ public final class NodeConfig {
     }
 
     private static <T extends Record> T create(Class<T> type, Stream<Object> components) {
-        Class<?>[] types =
-                Stream.of(type.getRecordComponents()).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Class<?>[] types = Stream.of(type.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
         try {
             return type.getDeclaredConstructor(types).newInstance(components.toArray());
         } catch (ReflectiveOperationException e) {
@@ -149,7 +163,10 @@ public final class NodeConfig {
 
     /** The rules between settings. */
     private void check() {
-        require(settings.node().spread() <= settings.node().shards(), "spread", "at most shards, " + settings.node().shards());
+        require(
+                settings.node().spread() <= settings.node().shards(),
+                "spread",
+                "at most shards, " + settings.node().shards());
         ReplicationSettings links = settings.replication();
         require(links.linkTimeoutMillis() > links.heartbeatMillis(), "link-timeout", "more than heartbeat");
         together("tls-cert-file", "tls-key-file");
@@ -158,7 +175,10 @@ public final class NodeConfig {
         together("gossip-tls-cert-file", "gossip-tls-ca-file");
         Path data = data().toAbsolutePath().normalize();
         require(
-                settings.node().backupDir().filter(dir -> dir.toAbsolutePath().normalize().startsWith(data)).isEmpty(),
+                settings.node()
+                        .backupDir()
+                        .filter(dir -> dir.toAbsolutePath().normalize().startsWith(data))
+                        .isEmpty(),
                 "backup-dir",
                 "a directory outside data, with which it would be lost");
         differ("admin", "http");
@@ -187,16 +207,20 @@ public final class NodeConfig {
         require(!has(other) || has(one), other, "with " + one);
     }
 
-    /** Two servers cannot listen on one port. The error of the second server would not say that the first one is there. */
+    /**
+     * Two servers cannot listen on one port. The error of the second server would not say that the first one is there.
+     */
     private void differ(String name, String before) {
         String address = effective.get(name);
         require(address.endsWith(":0") || !address.equals(effective.get(before)), name, "another port than " + before);
     }
 
-    /** Safe by default: a port that others can reach must identify them. */
+    /** Safe by default: a port that other machines can reach must identify its clients. */
     private void loopback(InetSocketAddress address, String name, boolean isProtected, String needed) {
         require(
-                isProtected || settings.access().insecure() || address.getAddress().isLoopbackAddress(),
+                isProtected
+                        || settings.access().insecure()
+                        || address.getAddress().isLoopbackAddress(),
                 name,
                 "a loopback address; others need " + needed + ", or --insecure");
     }
@@ -264,4 +288,138 @@ public final class NodeConfig {
                 links.redialMinMillis(),
                 links.redialMaxMillis());
     }
+
+    /**
+     * Collects settings from the command line, the environment and a file. The first of these that gives a setting
+     * wins, also for settings that can be given several times.
+     */
+    private static final class SettingSources {
+        private static final String CONFIG = "config";
+        private static final String PREFIX = "LIKEWISE_";
+
+        /** Variables of the launcher and of client commands. */
+        private static final Pattern NOT_SETTINGS =
+                Pattern.compile(PREFIX + "(JAVA_OPTS|NO_BUILD|URL|TOKEN|USER|CONFIG)");
+
+        /**
+         * Variables that Kubernetes and Docker make for services whose names begin with {@code likewise}: see
+         * <a href="https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables">environment
+         * variables</a>.
+         */
+        private static final Pattern OF_SERVICES =
+                Pattern.compile(PREFIX + "([A-Z0-9_]+_)?(SERVICE_(HOST|PORT.*)|PORT(_[0-9]+_(TCP|UDP|SCTP).*)?)");
+
+        /** Settings of earlier versions, and the values that are constants now. */
+        private static final Map<String, String> CONSTANTS = Map.ofEntries(
+                Map.entry("resend", "3s"),
+                Map.entry("purge-rows", "500"),
+                Map.entry("snapshot-window", "8"),
+                Map.entry("snapshot-retry", "2s"),
+                Map.entry("snapshot-give-up", "30s"),
+                Map.entry("snapshots-served", "4"),
+                Map.entry("lane-every", "100ms"),
+                Map.entry("lane-subjects", "50000"),
+                Map.entry("rate-buckets-max", "100000"),
+                Map.entry("event-loops", "half of the processors"),
+                Map.entry("read-queue-max", "1024"),
+                Map.entry("batches-max", "16"),
+                Map.entry("http2-streams-max", "128"));
+
+        private final Map<String, Given> given = new TreeMap<>();
+        private final List<String> warnings = new ArrayList<>();
+
+        /**
+         * Reads all sources.
+         *
+         * @param flags by name without dashes; no value means true
+         * @param environment all variables of the process
+         * @throws IllegalArgumentException if a name is unknown, or the file cannot be read; one sentence
+         */
+        SettingSources(Map<String, List<String>> flags, Map<String, String> environment) {
+            flags.forEach((name, values) -> {
+                if (!name.equals(CONFIG)) {
+                    add(name, values.isEmpty() ? List.of("true") : List.copyOf(values), "--" + name);
+                }
+            });
+            new TreeMap<>(environment).forEach(this::addVariable);
+            List<String> file = flags.getOrDefault(CONFIG, List.of());
+            Optional.ofNullable(file.isEmpty() ? environment.get(PREFIX + "CONFIG") : file.get(file.size() - 1))
+                    .ifPresent(name -> addFile(Path.of(name)));
+        }
+
+        private void addVariable(String variable, String value) {
+            if (!variable.startsWith(PREFIX) || NOT_SETTINGS.matcher(variable).matches()) {
+                return;
+            }
+            String name =
+                    variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+            if (variable.equals(variable.toUpperCase(Locale.ROOT)) && isKnown(name)) {
+                add(name, List.of(value), variable);
+            } else if (!isOfService(variable, value)) {
+                throw new IllegalArgumentException("environment variable " + variable
+                        + ": names no setting (expected: one of docs/configuration.md)");
+            }
+        }
+
+        /** {@code LIKEWISE_HTTP_PORT=8080} is an operator's mistake: a service's variable would hold a URL. */
+        private static boolean isOfService(String variable, String value) {
+            return OF_SERVICES.matcher(variable).matches()
+                    && (!variable.endsWith("_PORT") || variable.endsWith("_SERVICE_PORT") || value.contains("://"));
+        }
+
+        private void addFile(Path file) {
+            Properties properties = new Properties();
+            try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
+                properties.load(reader);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "config: '" + file + "' cannot be read, " + reason(e) + " (expected: a properties file)", e);
+            }
+            for (String name : properties.stringPropertyNames()) {
+                add(name, List.of(properties.getProperty(name)), file.toString());
+            }
+        }
+
+        /** The exceptions' own messages are often the file's name alone. */
+        private static String reason(Exception e) {
+            if (e instanceof NoSuchFileException) {
+                return "as there is no such file";
+            }
+            return e instanceof AccessDeniedException ? "as permission is denied" : e.getMessage();
+        }
+
+        private static boolean isKnown(String name) {
+            return ITEMS.containsKey(name) || CONSTANTS.containsKey(name);
+        }
+
+        private void add(String name, List<String> values, String origin) {
+            if (!isKnown(name)) {
+                throw new IllegalArgumentException(
+                        "setting '" + name + "' in " + origin + " is not known (expected: " + nearest(name) + ")");
+            }
+            SettingItem item = ITEMS.get(name);
+            if (item == null || item.setting().fixed()) {
+                warnings.add(name + ": '" + String.join(",", values) + "' in " + origin + " has no effect (fixed now: "
+                        + (item == null ? CONSTANTS.get(name) : item.setting().value()) + "): remove it");
+            } else {
+                given.putIfAbsent(name, new Given(values, origin));
+            }
+        }
+
+        private static String nearest(String name) {
+            return ITEMS.values().stream()
+                    .filter(item -> !item.setting().fixed() && EditDistance.of(item.name(), name) <= 2)
+                    .findFirst()
+                    .map(item -> "perhaps " + item.name())
+                    .orElse("one of docs/configuration.md");
+        }
+    }
+
+    /**
+     * The text given for one setting.
+     *
+     * @param values at least one
+     * @param origin the flag, variable or file, for messages
+     */
+    private record Given(List<String> values, String origin) {}
 }

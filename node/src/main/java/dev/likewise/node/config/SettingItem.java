@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import dev.likewise.node.config.Settings.Setting;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * One setting: reads, checks and shows its values.
  *
- * @param setting what its record says of it
+ * @param setting its declaration
  * @param type the Java type of one value
  * @param holder {@code List} if it can be given several times, {@code Optional} if it may have no value, else the type
  */
@@ -26,7 +27,11 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
     private static final List<Unit> SIZES =
             List.of(new Unit("GiB", 1L << 30), new Unit("MiB", 1L << 20), new Unit("KiB", 1L << 10), new Unit("", 1));
     private static final List<Unit> DURATIONS = List.of(
-            new Unit("d", 86_400_000), new Unit("h", 3_600_000), new Unit("min", 60_000), new Unit("s", 1_000), new Unit("ms", 1));
+            new Unit("d", 86_400_000),
+            new Unit("h", 3_600_000),
+            new Unit("min", 60_000),
+            new Unit("s", 1_000),
+            new Unit("ms", 1));
 
     /** Defaults that depend on the machine. */
     private static final Map<String, Long> OF_MACHINE = ofMachine();
@@ -55,8 +60,8 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     private static SettingItem of(RecordComponent component) {
         Type type = component.getGenericType();
-        Class<?> value = (Class<?>)
-                (type instanceof ParameterizedType holder ? holder.getActualTypeArguments()[0] : type);
+        Class<?> value =
+                (Class<?>) (type instanceof ParameterizedType holder ? holder.getActualTypeArguments()[0] : type);
         return new SettingItem(component.getAnnotation(Setting.class), value, component.getType());
     }
 
@@ -109,8 +114,8 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
     /**
      * Reads one value.
      *
-     * @throws IllegalArgumentException if it is not allowed; {@link #expected} says what is, not the message
-     * @throws ArithmeticException as well
+     * @throws IllegalArgumentException if the value is not allowed; {@link #expected} has the text for operators
+     * @throws ArithmeticException if a number is too large
      */
     Object parse(String text) {
         if (!setting.range().isEmpty()) {
@@ -157,7 +162,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         }
     }
 
-    /** The text that reads as these values. */
+    /** Formats values so that {@link #parse} reads each of them back. */
     String show(List<?> values) {
         return String.join(",", values.stream().map(this::show).toList());
     }
@@ -179,6 +184,8 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     /** The values as the record's component takes them. */
     Object component(List<?> values) {
-        return isRepeatable() ? values : holder == Optional.class ? values.stream().findFirst() : values.get(0);
+        return isRepeatable()
+                ? values
+                : holder == Optional.class ? values.stream().findFirst() : values.get(0);
     }
 }

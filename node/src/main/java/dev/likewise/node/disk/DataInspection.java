@@ -2,7 +2,7 @@ package dev.likewise.node.disk;
 
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
-import dev.likewise.node.store.StoreReading;
+import dev.likewise.node.store.DataDirectory;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -115,7 +115,7 @@ public record DataInspection(
     private static DataInspection withStore(Path dir) throws IOException {
         OptionalLong holder = holder(dir.resolve("db").resolve("LOCK"));
         try {
-            StoreIdentity identity = StoreReading.identity(dir);
+            StoreIdentity identity = DataDirectory.identity(dir);
             Store store = new Store(
                     identity.cluster(),
                     identity.replica().toString(),

@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Computes the digests of shards on the caller's thread, and keeps them while the applied vector is unchanged: registers and
- * columns change only with a log, or when a retired replica's column is derived. Safe for all threads.
+ * Computes the digests of shards on the caller's thread, and keeps them while the applied vector is unchanged:
+ * registers and columns change only with a log, or when a retired replica's column is derived. Safe for all threads.
  *
- * <p>The store reads registers and columns at different moments. If the applied vector is the same before and after both reads,
- * they fit together and the digest is kept. After three tries in a busy shard, the digest has the vector from before the reads.
+ * <p>The store reads registers and columns at different moments. If the applied vector is the same before and after
+ * both reads, they fit together and the digest is kept. After three tries in a busy shard, the digest has the vector
+ * from before the reads.
  */
 final class Digests {
     private static final int TRIES = 3;

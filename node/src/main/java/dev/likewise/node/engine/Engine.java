@@ -9,10 +9,14 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
+import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.node.engine.Writer.PauseWatch;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
@@ -22,8 +26,12 @@ import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -35,35 +43,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All shards of a node on their threads, with a store below. Knows nothing of sockets: {@link #deliver} takes what peers send,
- * and {@link #sendTo} says where messages go. Safe for all threads; start and stop it once, on one thread.
+ * All shards of a node on their threads, with a store below. Knows nothing of sockets: {@link #deliver} takes what
+ * peers send, and {@link #sendTo} says where messages go. Safe for all threads; start and stop it once, on one thread.
  */
-public final class Engine {
+public final class Engine implements Taps {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long STOP_MILLIS = 10_000;
 
     private final ReplicaId self;
+    private final ShardPlacement placement;
     private final SystemClock clock;
-    private final TapGate gate = new TapGate();
+    private final Refusals refusals = new Refusals();
     private final PauseWatch pauses;
     private final EngineCounters counters;
     private final PostHeat heat;
     private final FaultLog faults;
-    private final MemberBook members;
     private final ShardViews views;
     private final PublishedCounts counts;
-    private final FreshnessGauge freshness;
     private final Digests digests;
     private final StoreRecovery recovery;
     private final SyncStage sync;
     private final Thread syncThread;
     private final List<Writer> writers = new ArrayList<>();
     private final List<Thread> writerThreads = new ArrayList<>();
-    private final NodeTaps taps;
-    private final Reads reads;
-    private final Receipts receipts;
-    private final EventLog events;
+    private final NodeReads reads;
     private final AtomicReference<String> doubt = new AtomicReference<>();
     private volatile Consumer<List<ShardSend>> links = sends -> {};
     private volatile Consumer<String> whenDoubted = why -> {};
@@ -83,26 +87,24 @@ public final class Engine {
             ReplicaId self,
             SystemClock clock,
             Stepper.Factory replicas,
-            LedgerStore store,
-            Supplier<LedgerStore> reopen) {
+            EngineStore store,
+            Supplier<EngineStore> reopen) {
         this.self = self;
+        this.placement = placement;
         this.clock = clock;
-        gate.close(TapGate.Reason.STARTING, "the node starts");
+        refusals.add(Refusals.Reason.STARTING, "the node starts");
         pauses = new PauseWatch(clock::nanos);
         counters = new EngineCounters(placement.shards());
         heat = new PostHeat(clock::ticks);
         faults = new FaultLog(clock);
-        members = new MemberBook(store.members());
         views = new ShardViews(placement.shards());
         counts = new PublishedCounts(placement.shards(), settings.countCacheBytes());
-        freshness = new FreshnessGauge(self, clock, members, views);
         digests = new Digests(placement.shards());
-        recovery = new StoreRecovery(store, reopen, members, gate, settings.storeRetryMillis(), new RecoveryHooks());
-        Replies replies = new Replies(counters);
-        sync = new SyncStage(counts, views, replies, counters, new DurableSteps());
+        recovery = new StoreRecovery(store, reopen, refusals, settings.storeRetryMillis(), new RecoveryHooks());
+        sync = new SyncStage(counts, views, counters, this::durable, sends -> links.accept(sends));
         syncThread = new Thread(sync, "likewise-sync");
         Writer.Context context = new Writer.Context(
-                settings, placement.spread() > 1, clock, pauses, recovery::current, replicas, members, views, replies, sync, counters);
+                settings, placement.spread() > 1, clock, pauses, recovery, replicas, views, sync, counters);
         int n = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < n; i++) {
             int first = i;
@@ -115,11 +117,46 @@ public final class Engine {
             writers.add(writer);
             writerThreads.add(new Thread(writer, "likewise-writer-" + i));
         }
-        taps = new NodeTaps(gate, placement, writers, counters);
-        reads = new NodeReads(placement, recovery::current, counts, sync::watch, counters);
-        events = new NodeEvents(self, views, members::durable, recovery::current);
-        receipts = new NodeReceipts(
-                recovery::current, () -> TimeUnit.MICROSECONDS.toMillis(clock.now().wallMicros()));
+        reads = new NodeReads(self, placement, recovery, views, counts, sync::watch, counters);
+    }
+
+    @Override
+    public Accepted submit(PendingTap tap) {
+        if (refusals.forTaps().isPresent()) {
+            return Accepted.NOT_WRITABLE;
+        }
+        return offer(tap) ? Accepted.TAKEN : Accepted.OVERLOADED;
+    }
+
+    /** Takes a recovered tap, even while other taps are refused; false if there is no room. */
+    public boolean takeAgain(PendingTap tap) {
+        return offer(tap);
+    }
+
+    private boolean offer(PendingTap tap) {
+        int shard = placement.shardOf(tap.key());
+        // Count the tap before it can be answered, see EngineCounters.allAnswered.
+        counters.tapsTaken.increment();
+        if (!writerOf(shard).offerTap(shard, tap)) {
+            counters.tapsTaken.decrement();
+            counters.tapsShed.increment();
+            return false;
+        }
+        return true;
+    }
+
+    private Writer writerOf(int shard) {
+        return writers.get(shard % writers.size());
+    }
+
+    @Override
+    public boolean isBusy() {
+        return writers.stream().anyMatch(Writer::isBusy);
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return refusals.forTaps();
     }
 
     /**
@@ -133,16 +170,14 @@ public final class Engine {
         writerThreads.forEach(Thread::start);
         Generation first = recovery.current();
         while (!views.complete()) {
-            if (first.failed()) {
-                throw new StoreException(first.failure().reason(), null);
-            }
+            first.requireWorking();
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     /** Takes taps, unless there is another reason to refuse them. */
     public void open() {
-        gate.open(TapGate.Reason.STARTING);
+        refusals.remove(Refusals.Reason.STARTING);
     }
 
     /** Sets the target of messages to peers; earlier messages are lost. The target must not block. */
@@ -151,28 +186,33 @@ public final class Engine {
     }
 
     /**
-     * Refuses taps until each shard has its first snapshot, or knows that no peer has one. Call it before the links start.
+     * Refuses taps until each shard has its first snapshot, or knows that no peer has one. Call it before the links
+     * start.
      *
      * @param why a sentence for refused clients
      * @param joined called once, before taps are taken
      */
     public void joinFirst(String why, Runnable joined) {
-        gate.close(TapGate.Reason.JOINING, why);
+        refusals.add(Refusals.Reason.JOINING, why);
         views.whenJoined(() -> {
             joined.run();
-            gate.open(TapGate.Reason.JOINING);
+            refusals.remove(Refusals.Reason.JOINING);
         });
     }
 
     /**
-     * Sets the receiver of the reason why this replica must not continue: its disk has lost data that peers know, or the replica
-     * is retired. Called at most once, on any thread; taps are refused then. Call this before {@link #start}.
+     * Sets the receiver of the reason why this replica must not continue: its disk has lost data that peers know, or
+     * the replica is retired. Called at most once, on any thread; taps are refused then. Call this before
+     * {@link #start}.
      */
     public void whenDoubted(Consumer<String> told) {
         whenDoubted = told;
     }
 
-    /** Sets who retires a replica whose log has forked. Called on any thread, perhaps many times for one replica. */
+    /**
+     * Sets the callback that retires a replica whose log has forked. Called on any thread, perhaps many times for one
+     * replica.
+     */
     public void whenForked(Consumer<ReplicaId> told) {
         whenForked = told;
     }
@@ -180,31 +220,28 @@ public final class Engine {
     /** Ends this replica: it must not continue. Any thread; the first reason counts. */
     public void doubt(String why) {
         if (doubt.compareAndSet(null, why)) {
-            gate.close(TapGate.Reason.STARTING_OVER, "starting over: " + why);
+            refusals.add(Refusals.Reason.STARTING_OVER, "starting over: " + why);
             whenDoubted.accept(why);
         }
     }
 
-    /** Refuses taps for good, because the data directory is gone. Any thread. */
+    /** Refuses taps permanently, because the data directory is gone. Any thread. */
     public void diskGone(String sentence) {
-        gate.close(TapGate.Reason.DISK_GONE, sentence);
+        refusals.add(Refusals.Reason.DISK_GONE, sentence);
     }
 
-    /** Refuses taps while peers agree that this node's clock is wrong; empty when the clock is right again. Any thread. */
+    /**
+     * Refuses taps while peers agree that this node's clock is wrong; empty when the clock is right again. Any thread.
+     */
     public void clockJudged(Optional<String> wrong) {
         wrong.ifPresentOrElse(
-                sentence -> gate.close(TapGate.Reason.CLOCK_WRONG, sentence),
-                () -> gate.open(TapGate.Reason.CLOCK_WRONG));
-    }
-
-    /** Takes a recovered tap, even while other taps are refused; false if there is no room. */
-    public boolean takeAgain(PendingTap tap) {
-        return taps.take(tap);
+                sentence -> refusals.add(Refusals.Reason.CLOCK_WRONG, sentence),
+                () -> refusals.remove(Refusals.Reason.CLOCK_WRONG));
     }
 
     /** Puts an input that is not a tap into a shard's mailbox; never blocks. */
     public void deliver(int shard, Input input) {
-        writers.get(shard % writers.size()).put(shard, input);
+        writerOf(shard).put(shard, input);
     }
 
     /** The size of peers' records that wait for a writer. */
@@ -219,10 +256,10 @@ public final class Engine {
 
     /** Makes a member table durable, then gives it to all shards; blocks for the disk. */
     public void membersChanged(MemberTable table) {
-        MemberTable before = members.durable();
+        MemberTable before = recovery.members();
         // If the store has failed, the recovery saves the table and creates the replicas with it.
-        if (members.save(recovery.current(), table)) {
-            MemberTable saved = members.durable();
+        if (recovery.saveMembers(table)) {
+            MemberTable saved = recovery.members();
             saved.retired().stream()
                     .filter(replica -> !before.isRetired(replica))
                     .forEach(replica -> LOG.warn("{} is retired: its column is derived from the likes here", replica));
@@ -235,14 +272,14 @@ public final class Engine {
 
     /** A retired replica must not take taps, because no peer would accept its records. */
     private void doubtIfRetired() {
-        if (members.durable().isRetired(self)) {
+        if (recovery.members().isRetired(self)) {
             doubt("this replica, " + self + ", is retired");
         }
     }
 
-    /** Refuses taps for good, then waits until all taps under way are answered; false if that took too long. */
+    /** Refuses taps permanently, then waits until all taps under way are answered; false if that took too long. */
     public boolean drain(long timeoutMillis) {
-        gate.close(TapGate.Reason.STOPPING, "the node stops");
+        refusals.add(Refusals.Reason.STOPPING, "the node stops");
         return await(counters::allAnswered, timeoutMillis);
     }
 
@@ -262,9 +299,9 @@ public final class Engine {
         return true;
     }
 
-    /** Ends the threads, the writers first, and closes the store. Also without {@link #start}. */
+    /** Ends the threads, the writers first, and closes the store. Also works without {@link #start}. */
     public void stop() {
-        gate.close(TapGate.Reason.STOPPING, "the node stops");
+        refusals.add(Refusals.Reason.STOPPING, "the node stops");
         recovery.stop(STOP_MILLIS);
         pauses.stop();
         writers.forEach(Writer::stop);
@@ -280,8 +317,8 @@ public final class Engine {
     }
 
     /**
-     * Waits for a thread to end, at most this long. An interrupt does not shorten the wait, because the store must not close
-     * under a running thread; the interrupt is restored afterwards.
+     * Waits for a thread to end, at most this long. An interrupt does not shorten the wait, because the store must not
+     * close under a running thread; the interrupt is restored afterwards.
      */
     static void join(Thread thread, long timeoutMillis) {
         boolean interrupted = Thread.interrupted();
@@ -300,35 +337,28 @@ public final class Engine {
         }
     }
 
-    private final class DurableSteps implements SyncStage.Listener {
-        @Override
-        public void durable(Outcome outcome) {
-            int shard = outcome.view().shard();
-            outcome.faults().forEach(fault -> report(shard, fault));
-            counters.durable(outcome);
-            heat.add(outcome.replies());
-        }
+    /** Counts a durable step of one shard and acts on its faults. Runs on the sync stage. */
+    private void durable(Outcome outcome) {
+        int shard = outcome.view().shard();
+        outcome.faults().forEach(fault -> report(shard, fault));
+        counters.durable(outcome);
+        heat.add(outcome.replies());
+    }
 
-        private void report(int shard, Fault fault) {
-            faults.report(shard, fault);
-            if (fault.kind() == Fault.Kind.FORKED) {
-                whenForked.accept(fault.origin());
-            }
-            if (fault.kind().isDoubt()) {
-                doubt(fault.from() + " says of shard " + shard + ": " + fault.detail());
-            }
+    private void report(int shard, Fault fault) {
+        faults.report(shard, fault);
+        if (fault.kind() == Fault.Kind.FORKED) {
+            whenForked.accept(fault.origin());
         }
-
-        @Override
-        public void send(List<ShardSend> sends) {
-            links.accept(sends);
+        if (fault.kind().isDoubt()) {
+            doubt(fault.from() + " says of shard " + shard + ": " + fault.detail());
         }
     }
 
     private final class RecoveryHooks implements StoreRecovery.Hooks {
         @Override
         public boolean isQuiet(Generation failed) {
-            // The writers first, because they hand steps to the sync stage.
+            // Check the writers first, because they hand steps to the sync stage.
             boolean writersLeft = true;
             for (Writer writer : writers) {
                 if (!writer.hasLeft(failed)) {
@@ -352,20 +382,16 @@ public final class Engine {
         }
     }
 
-    public Taps taps() {
-        return taps;
-    }
-
     public Reads reads() {
         return reads;
     }
 
     public Receipts receipts() {
-        return receipts;
+        return new StoredReceipts();
     }
 
     public EventLog events() {
-        return events;
+        return reads;
     }
 
     public ReplicaId self() {
@@ -377,21 +403,16 @@ public final class Engine {
         return recovery.current().store();
     }
 
-    /** Why taps are refused; empty if they are taken. */
-    public Optional<String> refusal() {
-        return gate.refusal();
-    }
-
     /** Why reads should go to another node; empty if they are served. A disk that only refuses writes is no reason. */
     public Optional<String> refusalOfReads() {
         return recovery.current().isReadable()
-                ? gate.refusalOfReads()
+                ? refusals.forReads()
                 : Optional.of("the store failed, and is closed until it can be opened again");
     }
 
-    /** Sets who measures the time of commits and syncs. */
-    public void observe(StepObserver turns) {
-        counters.turns = turns;
+    /** Sets the observer that measures the time of commits and syncs. */
+    public void observe(StepObserver observer) {
+        counters.observer = observer;
     }
 
     /** The number of faults of one kind that peers have shown. */
@@ -410,7 +431,7 @@ public final class Engine {
 
     /** The durable member table. */
     public MemberTable members() {
-        return members.durable();
+        return recovery.members();
     }
 
     /** The durable views of all shards, by number. */
@@ -419,11 +440,93 @@ public final class Engine {
     }
 
     public Freshness freshness() {
-        return freshness.freshness();
+        return views.freshness(self, recovery.members(), clock);
     }
 
     /** The digests of all shards, by number; blocks for reading the whole store. */
     public List<ShardDigest> digests() {
         return digests.of(store());
+    }
+
+    /** The receipts in the current store. */
+    private final class StoredReceipts implements Receipts {
+        @Override
+        public Optional<Receipt> find(String user, ReceiptKey key) {
+            Generation now = recovery.current();
+            Optional<Receipt> found = now.read(store -> store.receipt(user, key));
+            // After a failure, the receipt may be written but not durable.
+            now.requireWorking();
+            return found;
+        }
+
+        @Override
+        public void save(Receipt receipt) {
+            Generation now = recovery.current();
+            now.requireWorking();
+            try {
+                now.store().commit(List.of(), List.of(receipt), TimeUnit.MICROSECONDS.toMillis(clock.wallMicros()));
+            } catch (StoreException e) {
+                now.fail(Generation.Cause.WRITE, e);
+                throw e;
+            }
+            try {
+                now.store().sync();
+            } catch (StoreException e) {
+                now.fail(Generation.Cause.SYNC, e);
+                throw e;
+            }
+        }
+    }
+
+    /** Whether this node takes taps, and why not. Safe for all threads; asking costs one volatile read. */
+    static final class Refusals {
+        /** Why taps are refused. If there are several reasons, clients get the first one. */
+        enum Reason {
+            STOPPING,
+            STARTING_OVER,
+            BROKEN,
+            DISK_GONE,
+            STORE_FAILED,
+            CLOCK_WRONG,
+            STARTING,
+            JOINING
+        }
+
+        /** Reasons to refuse reads, too. */
+        private static final Set<Reason> FOR_READS = EnumSet.of(Reason.STOPPING, Reason.STARTING, Reason.JOINING);
+
+        private final Map<Reason, String> sentences = new EnumMap<>(Reason.class);
+        private volatile Optional<String> forTaps = Optional.empty();
+        private volatile Optional<String> forReads = Optional.empty();
+
+        /** Refuses taps for this reason, or replaces its sentence. */
+        synchronized void add(Reason reason, String sentence) {
+            sentences.put(reason, sentence);
+            update();
+        }
+
+        /** Removes a reason. Taps are taken when there is none left. */
+        synchronized void remove(Reason reason) {
+            sentences.remove(reason);
+            update();
+        }
+
+        private void update() {
+            forTaps = sentences.values().stream().findFirst();
+            forReads = sentences.keySet().stream()
+                    .filter(FOR_READS::contains)
+                    .map(sentences::get)
+                    .findFirst();
+        }
+
+        /** Why taps are refused, in a sentence; empty if they are taken. */
+        Optional<String> forTaps() {
+            return forTaps;
+        }
+
+        /** Why reads are refused, in a sentence; empty if they are not. */
+        Optional<String> forReads() {
+            return forReads;
+        }
     }
 }

@@ -23,14 +23,14 @@ public final class EngineCounters {
     private final LongAdder snapshotsMerged = new LongAdder();
     private final LongAdder snapshotsLeftFetching = new LongAdder();
     private final LongAdder[] shardTaps;
-    volatile StepObserver turns = StepObserver.NONE;
+    volatile StepObserver observer = StepObserver.NONE;
 
     /** @param shards the number of shards */
     EngineCounters(int shards) {
         shardTaps = Stream.generate(LongAdder::new).limit(shards).toArray(LongAdder[]::new);
     }
 
-    /** Counts a durable step of one shard. Only the sync stage. */
+    /** Counts a durable step of one shard. Only the sync stage uses this. */
     void durable(Outcome outcome) {
         shardTaps[outcome.view().shard()].add(outcome.replies().size());
         for (Outcome.Reply reply : outcome.replies()) {
@@ -135,7 +135,7 @@ public final class EngineCounters {
 
     /** Whether every tap is answered; reliable only while no new taps are taken. */
     boolean allAnswered() {
-        // Answers first: a tap between the two sums then counts as unanswered.
+        // Sum the answers first: a tap between the two sums then counts as unanswered.
         long answered = tapsAnswered.sum() + tapsFailed.sum();
         return tapsTaken.sum() <= answered;
     }

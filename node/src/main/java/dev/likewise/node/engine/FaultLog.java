@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the faults of peers, and logs one line a kind every ten seconds: a peer with a wrong clock sends thousands. One thread
- * reports; any thread reads counts.
+ * Counts the faults of peers, and logs one line a kind every ten seconds: a peer with a wrong clock sends thousands.
+ * One thread reports; any thread reads counts.
  */
 final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);

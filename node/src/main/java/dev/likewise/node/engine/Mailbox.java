@@ -1,5 +1,8 @@
 package dev.likewise.node.engine;
 
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jctools.queues.MessagePassingQueue;
@@ -9,10 +12,10 @@ import org.jctools.queues.varhandle.MpscVarHandleArrayQueue;
 /**
  * The inputs that wait for one writer. Many threads put, one takes.
  *
- * <p>There are three queues, each in order; nothing depends on the order between them. Taps are bounded and refused when their
- * queue is full. Inputs from peers always have room, because the link protocol bounds them. So a flood of taps never blocks
- * records, and neither kind takes the other's share of a step. Count lane messages come first, because their purpose is to be
- * early.
+ * <p>There are three queues, each in order; nothing depends on the order between them. Taps are bounded and refused
+ * when their queue is full. Inputs from peers always have room, because the link protocol bounds them. So a flood of
+ * taps never blocks records, and neither kind takes the other's share of a step. Count lane messages come first,
+ * because their purpose is to be early.
  */
 final class Mailbox {
     private static final int CHUNK = 1_024;
@@ -22,17 +25,17 @@ final class Mailbox {
     private final MessagePassingQueue<ShardInput> fromPeers = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
     private final MessagePassingQueue<ShardInput> lane = new MpscUnboundedVarHandleArrayQueue<>(LANE_CHUNK);
     private final AtomicLong recordBytes = new AtomicLong();
-    private final Wakeup doorbell;
+    private final Wakeup wakeup;
     private final int capacity;
 
     /**
      * @param capacity how many taps may wait
-     * @param doorbell rung after each input
+     * @param wakeup rung after each input
      */
-    Mailbox(int capacity, Wakeup doorbell) {
+    Mailbox(int capacity, Wakeup wakeup) {
         this.taps = new MpscVarHandleArrayQueue<>(Math.max(2, capacity));
         this.capacity = capacity;
-        this.doorbell = doorbell;
+        this.wakeup = wakeup;
     }
 
     /** Adds a tap; false if there is no room. Any thread; never blocks. */
@@ -40,30 +43,30 @@ final class Mailbox {
         if (taps.size() >= capacity || !taps.offer(tap)) {
             return false;
         }
-        doorbell.ring();
+        wakeup.ring();
         return true;
     }
 
     /** Adds an input that is not a tap; there is always room. Any thread; never blocks. */
-    void put(ShardInput letter) {
-        recordBytes.addAndGet(letter.recordBytes());
-        (letter.isLane() ? lane : fromPeers).offer(letter);
-        doorbell.ring();
+    void put(ShardInput next) {
+        recordBytes.addAndGet(next.recordBytes());
+        (next.isCountLane() ? lane : fromPeers).offer(next);
+        wakeup.ring();
     }
 
-    /** Takes at most {@code limit} taps and returns their number. Only the writer. */
+    /** Takes at most {@code limit} taps and returns their number. Only the writer uses this. */
     int drainTaps(Consumer<ShardInput> taker, int limit) {
         return taps.drain(taker::accept, limit);
     }
 
     /**
-     * Takes count lane messages up to a number and a size, but at least one if there is any. Only the writer.
+     * Takes count lane messages up to a number and a size, but at least one if there is any. Only the writer uses this.
      */
-    void drainLane(Consumer<ShardInput> taker, int limit, int limitBytes) {
+    void drainCountLane(Consumer<ShardInput> taker, int limit, int limitBytes) {
         drain(lane, taker, limit, limitBytes);
     }
 
-    /** Like {@link #drainLane}, for all other inputs from peers. */
+    /** Like {@link #drainCountLane}, for all other inputs from peers. */
     void drainFromPeers(Consumer<ShardInput> taker, int limit, int limitBytes) {
         drain(fromPeers, taker, limit, limitBytes);
     }
@@ -71,12 +74,12 @@ final class Mailbox {
     private void drain(MessagePassingQueue<ShardInput> queue, Consumer<ShardInput> taker, int limit, int limitBytes) {
         long bytes = 0;
         for (int i = 0; i < limit && bytes < limitBytes; i++) {
-            ShardInput letter = queue.poll();
-            if (letter == null) {
+            ShardInput next = queue.poll();
+            if (next == null) {
                 break;
             }
-            bytes += letter.recordBytes();
-            taker.accept(letter);
+            bytes += next.recordBytes();
+            taker.accept(next);
         }
         if (bytes > 0) {
             recordBytes.addAndGet(-bytes);
@@ -105,5 +108,30 @@ final class Mailbox {
     /** About how many inputs wait. */
     int size() {
         return taps.size() + fromPeers.size() + lane.size();
+    }
+
+    /** An input on its way to a shard. */
+    record ShardInput(int shard, Input input) {
+        boolean isCountLane() {
+            return input instanceof Input.Received received && received.message() instanceof Message.CountLane;
+        }
+
+        /** The size of its records or chunk; an estimate for count lane messages. */
+        int recordBytes() {
+            return input instanceof Input.Received received ? recordBytes(received.message()) : 0;
+        }
+
+        private static int recordBytes(Message message) {
+            if (message instanceof Message.Records records) {
+                return records.records().stream().mapToInt(one -> one.length).sum();
+            }
+            if (message instanceof Message.CountLane lane) {
+                return CountLaneSettings.ROW_BYTES * lane.columns().size();
+            }
+            if (message instanceof Message.DigestRows rows) {
+                return rows.content().length;
+            }
+            return message instanceof Message.SnapshotPart part ? part.content().length : 0;
+        }
     }
 }

@@ -4,40 +4,55 @@ import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.replication.feed.FeedPage;
+import dev.likewise.replication.feed.FeedPosition;
+import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
-import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
-/** Reads counts from memory first, registers from the store, each key in its shard. */
-final class NodeReads implements Reads {
+/**
+ * Reads counts from memory first, and registers from the store. Reads the own log up to the end that the published
+ * views show as durable. Safe for all threads.
+ */
+final class NodeReads implements Reads, EventLog {
+    private final ReplicaId self;
     private final ShardPlacement placement;
-    private final Supplier<Generation> generation;
+    private final StoreRecovery recovery;
+    private final ShardViews views;
     private final PublishedCounts counts;
     private final Consumer<CountWatch> watches;
     private final EngineCounters counters;
 
     NodeReads(
+            ReplicaId self,
             ShardPlacement placement,
-            Supplier<Generation> generation,
+            StoreRecovery recovery,
+            ShardViews views,
             PublishedCounts counts,
             Consumer<CountWatch> watches,
             EngineCounters counters) {
+        this.self = self;
         this.placement = placement;
-        this.generation = generation;
+        this.recovery = recovery;
+        this.views = views;
         this.counts = counts;
         this.watches = watches;
         this.counters = counters;
@@ -50,7 +65,7 @@ final class NodeReads implements Reads {
 
     @Override
     public PnVector columns(Subject subject) {
-        Generation now = generation.get();
+        Generation now = recovery.current();
         PnVector sum = PnVector.EMPTY;
         for (int shard : placement.shardsOf(subject)) {
             PnVector columns = counts.getIfPresent(now.number(), shard, subject);
@@ -59,7 +74,8 @@ final class NodeReads implements Reads {
             } else {
                 counters.countHits.increment();
             }
-            // A sum, not a merge: the shards of a subject hold different members, so each has a part of a replica's column.
+            // A sum, not a merge: the shards of a subject hold different members, so each has a part of a replica's
+            // column.
             sum = PnVector.sum(sum, columns);
         }
         return sum;
@@ -67,7 +83,7 @@ final class NodeReads implements Reads {
 
     @Override
     public PnVector publishedColumns(Subject subject) {
-        int number = generation.get().number();
+        int number = recovery.current().number();
         PnVector sum = PnVector.EMPTY;
         for (int shard : placement.shardsOf(subject)) {
             PnVector columns = counts.getIfPresent(number, shard, subject);
@@ -83,7 +99,7 @@ final class NodeReads implements Reads {
 
     private PnVector load(Generation now, int shard, Subject subject) {
         counters.countMisses.increment();
-        return read(now, shard, store -> store.columns(subject));
+        return now.read(store -> store.shard(shard).columns(subject));
     }
 
     @Override
@@ -98,7 +114,7 @@ final class NodeReads implements Reads {
 
     private List<StoredRegister> registers(
             List<RegisterKey> keys, BiFunction<ShardReader, RegisterKey, StoredRegister> reading) {
-        return read(generation.get(), store -> {
+        return recovery.current().read(store -> {
             StoredRegister[] found = new StoredRegister[keys.size()];
             for (int i = 0; i < found.length; i++) {
                 RegisterKey key = keys.get(i);
@@ -110,9 +126,9 @@ final class NodeReads implements Reads {
 
     @Override
     public List<PresentMember> members(Subject subject, String after, int max) {
-        Generation now = generation.get();
+        Generation now = recovery.current();
         return Arrays.stream(placement.shardsOf(subject))
-                .mapToObj(shard -> read(now, shard, store -> store.presentMembers(subject, after, max)))
+                .mapToObj(shard -> now.read(store -> store.shard(shard).presentMembers(subject, after, max)))
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(PresentMember::member, Ids.UTF8_ORDER))
                 .limit(max)
@@ -121,19 +137,42 @@ final class NodeReads implements Reads {
 
     @Override
     public List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
-        return read(generation.get(), store -> store.memberRows(user, Relation.LIKE, after, max));
+        return recovery.current().read(store -> store.memberRows(user, Relation.LIKE, after, max));
     }
 
-    private static <T> T read(Generation now, int shard, Function<ShardReader, T> reading) {
-        return read(now, store -> reading.apply(store.shard(shard)));
+    @Override
+    public FeedPosition end() {
+        return FeedPosition.behind(
+                views.all().stream().map(view -> view.applied().seq(self)).toList());
     }
 
-    static <T> T read(Generation now, Function<LedgerStore, T> reading) {
-        try {
-            return reading.apply(now.store());
-        } catch (IllegalStateException e) {
-            // Readers throw this only when the store is closed: the node stops, or the recovery opens the store again.
-            throw new StoreException("the store is closed for the moment; try again", e);
+    @Override
+    public FeedPosition oldest() {
+        FeedPosition end = end();
+        return recovery.current().read(store -> reader(store).oldest(end));
+    }
+
+    @Override
+    public FeedPage page(FeedPosition after, int limit) {
+        // Read the end first: every later store has the records that are durable now.
+        FeedPosition end = end();
+        return recovery.current().read(store -> reader(store).page(after, end, limit));
+    }
+
+    private FeedReader reader(EngineStore store) {
+        return new FeedReader(
+                self, IntStream.range(0, store.shards()).mapToObj(store::shard).toList());
+    }
+
+    @Override
+    public Set<ReplicaId> retired() {
+        Set<ReplicaId> retired = new TreeSet<>(recovery.members().retired());
+        retired.remove(self);
+        for (int shard = 0; shard < views.size() && !retired.isEmpty(); shard++) {
+            int one = shard;
+            retired.retainAll(
+                    recovery.current().read(store -> store.shard(one).state().derived()));
         }
+        return retired;
     }
 }

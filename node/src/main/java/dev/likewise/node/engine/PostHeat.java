@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 /**
  * Finds the posts with the most taps in the last ten seconds, in bounded memory. Safe for all threads.
  *
- * <p>Keeps one summary a second by J. Misra and D. Gries, "Finding repeated elements" (1982): at most {@link #COUNTERS_MAX}
- * counters; a post that finds no free counter takes 1 off each. Of n taps in the window, a post shows at most n / (COUNTERS_MAX
- * + 1) too few and never too many, so every post with a larger share is found.
+ * <p>Keeps one summary a second by J. Misra and D. Gries, "Finding repeated elements" (1982): at most
+ * {@link #COUNTERS_MAX} counters; a post that finds no free counter takes 1 off each. Of n taps in the window, a post
+ * shows at most n / (COUNTERS_MAX + 1) too few and never too many, so every post with a larger share is found.
  */
 final class PostHeat implements HotPosts {
     static final int COUNTERS_MAX = 1_000;

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.engine.StoreRecovery.Generation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -12,16 +13,16 @@ import java.util.function.Supplier;
 /**
  * The columns of subjects as readers see them, by shard; bounded in memory. Safe for all threads.
  *
- * <p>The sync stage publishes, in step order, what became durable. A reader that finds no entry loads it from the store. The
- * load runs under the entry's lock, and publishing waits for it: so an old load never overwrites newer columns. A load can see
- * commits that the running sync makes durable; it is then ahead by that one sync.
+ * <p>The sync stage publishes, in step order, what became durable. A reader that finds no entry loads it from the
+ * store. The load runs under the entry's lock, and publishing waits for it: so an old load never overwrites newer
+ * columns. A load can see commits that the running sync makes durable; it is then ahead by that one sync.
  *
- * <p>Each key has the number of its {@link Generation}. So columns from a store that failed are never served after the recovery,
- * even if their load ends late.
+ * <p>Each key has the number of its {@link Generation}. So columns from a store that failed are never served after the
+ * recovery, even if their load ends late.
  *
- * <p>Columns that the count lane brought ahead of their records are kept apart, so that the cache equals the store. Readers see
- * both merged. They read the early columns first: these leave only after equal or later columns were published, so a reader
- * never sees a count go back.
+ * <p>Columns that the count lane brought ahead of their records are kept apart, so that the cache equals the store.
+ * Readers see both merged. They read the early columns first: these leave only after equal or later columns were
+ * published, so a reader never sees a count go back.
  */
 final class PublishedCounts {
     /** The approximate memory of an entry without its id and columns. */
@@ -60,12 +61,15 @@ final class PublishedCounts {
         return new Key(generation, epochs.get(shard), shard, subject);
     }
 
-    /** Publishes durable columns. Only the sync stage. */
+    /** Publishes durable columns. Only the sync stage uses this. */
     void publish(int generation, int shard, Subject subject, PnVector columns) {
         entries.put(key(generation, shard, subject), columns);
     }
 
-    /** Publishes columns that are ahead of their records; {@link PnVector#EMPTY} removes them. Only the sync stage. */
+    /**
+     * Publishes columns that are ahead of their records; {@link PnVector#EMPTY} removes them. Only the sync stage uses
+     * this.
+     */
     void publishEarly(int generation, int shard, Subject subject, PnVector columns) {
         EarlyKey key = new EarlyKey(generation, shard, subject);
         if (columns.isEmpty()) {
@@ -76,8 +80,8 @@ final class PublishedCounts {
     }
 
     /**
-     * Forgets a shard's entries, because a step changed columns without publishing them. A load under way may have read the
-     * store before the step; its result gets the old epoch and is never found. Only the sync stage.
+     * Forgets a shard's entries, because a step changed columns without publishing them. A load under way may have read
+     * the store before the step; its result gets the old epoch and is never found. Only the sync stage uses this.
      */
     void forget(int shard) {
         epochs.incrementAndGet(shard);

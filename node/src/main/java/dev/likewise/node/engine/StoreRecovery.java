@@ -1,26 +1,32 @@
 package dev.likewise.node.engine;
 
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.node.engine.Engine.Refusals;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the current {@link Generation}, and replaces it after the store has failed. Safe for all threads.
+ * Holds the current {@link Generation}, and replaces it after the store has failed. Also saves the member table,
+ * because a table that arrives during a failure must wait for the recovery. Safe for all threads.
  *
- * <p>A failure first closes the gate for taps; a broken invariant closes it for good. Then a recovery thread tries again and
- * again to bring the store back. The store itself knows what it needs, whatever failed first:
+ * <p>After a failure the node refuses taps; after a broken invariant it does so permanently. Then a recovery thread
+ * tries again and again to bring the store back. The state of the store decides how:
  *
  * <ul>
  *   <li>A store that can heal stays open. A write that changes nothing shows whether it works.
- *   <li>A store that must be opened again, because the content of the disk is unknown, is closed and opened. What it then holds
- *       is the truth. It serves no reads in between, so it is closed only after a test has shown that it can be opened: a full or
- *       read-only disk stops taps, not reads.
+ *   <li>A store that must be opened again, because the content of the disk is unknown, is closed and opened. What it
+ *       then holds is the truth. It serves no reads in between, so it is closed only after a test has shown that it can
+ *       be opened: a full or read-only disk stops taps, not reads.
  * </ul>
  *
- * A new generation begins only after a successful sync, and only when no writer and no step of the failed generation is left.
+ * <p>A new generation begins only after a successful sync, and only when no writer and no step of the failed generation
+ * is left.
  */
 final class StoreRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
@@ -38,42 +44,81 @@ final class StoreRecovery {
         void resumed();
     }
 
-    private final Supplier<LedgerStore> reopen;
-    private final MemberBook members;
-    private final TapGate gate;
+    private final Supplier<EngineStore> reopen;
+    private final Refusals refusals;
     private final long retryMillis;
     private final Hooks hooks;
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private volatile Generation current;
     private Thread thread;
 
+    /** Guards {@link #knownMembers}. It is a separate lock, because its holder waits for the disk. */
+    private final Object membersLock = new Object();
+
+    /** Newer than {@link #durableMembers} while the store cannot write. */
+    private MemberTable knownMembers;
+
+    private volatile MemberTable durableMembers;
+
     /**
      * @param store the store of the first generation, open
      * @param reopen opens the closed store again; throws {@link StoreException}
      * @param retryMillis the pause before each attempt
      */
-    StoreRecovery(
-            LedgerStore store,
-            Supplier<LedgerStore> reopen,
-            MemberBook members,
-            TapGate gate,
-            long retryMillis,
-            Hooks hooks) {
+    StoreRecovery(EngineStore store, Supplier<EngineStore> reopen, Refusals refusals, long retryMillis, Hooks hooks) {
+
         this.reopen = reopen;
-        this.members = members;
-        this.gate = gate;
+        this.knownMembers = store.members();
+        this.durableMembers = knownMembers;
+        this.refusals = refusals;
         this.retryMillis = retryMillis;
         this.hooks = hooks;
-        this.current = new Generation(1, store, this::failed);
+        this.current = new Generation(1, store);
     }
 
     Generation current() {
         return current;
     }
 
-    private synchronized void failed(Generation ended, Generation.Failure failure, Throwable thrown) {
+    /** The durable member table. */
+    MemberTable members() {
+        return durableMembers;
+    }
+
+    /**
+     * Merges a table into the known one and makes the result durable. Blocks for the disk.
+     *
+     * @return false if the store cannot write; the recovery then saves the table
+     */
+    boolean saveMembers(MemberTable table) {
+        synchronized (membersLock) {
+            knownMembers = MemberTable.merge(knownMembers, table);
+            Generation generation = current;
+            if (generation.failed()) {
+                return false;
+            }
+            try {
+                saveKnownMembers(generation.store());
+                return true;
+            } catch (StoreException | IllegalStateException e) {
+                generation.fail(Generation.Cause.WRITE, e);
+                return false;
+            }
+        }
+    }
+
+    private void saveKnownMembers(EngineStore store) {
+        synchronized (membersLock) {
+            if (!knownMembers.equals(durableMembers)) {
+                store.saveMembers(knownMembers);
+                durableMembers = knownMembers;
+            }
+        }
+    }
+
+    private synchronized void beginRecovery(Generation ended, Generation.Failure failure, Throwable thrown) {
         boolean broken = failure.cause() == Generation.Cause.BROKEN;
-        gate.close(broken ? TapGate.Reason.BROKEN : TapGate.Reason.STORE_FAILED, failure.reason());
+        refusals.add(broken ? Refusals.Reason.BROKEN : Refusals.Reason.STORE_FAILED, failure.reason());
         LOG.error("No more taps: {}", failure.reason(), thrown);
         if (!broken && cancelled.getCount() > 0) {
             thread = new Thread(new Attempts(ended), "likewise-recovery");
@@ -81,13 +126,13 @@ final class StoreRecovery {
         }
     }
 
-    private void resume(LedgerStore store) {
-        members.save(store);
+    private void resume(EngineStore store) {
+        saveKnownMembers(store);
         hooks.membersSaved();
-        // The lock is shared with failed(): if the new generation fails at once, the gate closes after it was opened here.
+        // beginRecovery takes this lock too. So an immediate new failure adds its refusal after this removal.
         synchronized (this) {
-            current = new Generation(current.number() + 1, store, this::failed);
-            gate.open(TapGate.Reason.STORE_FAILED);
+            current = new Generation(current.number() + 1, store);
+            refusals.remove(Refusals.Reason.STORE_FAILED);
         }
         LOG.info("The store works again, and taps are taken if nothing else is in the way");
         hooks.resumed();
@@ -108,8 +153,7 @@ final class StoreRecovery {
     /** The recovery from one failure. */
     private final class Attempts implements Runnable {
         private final Generation failed;
-        /** The failed store is closed, and no other one is open yet. */
-        private boolean closed;
+
         /** The failed generation reads from a store that was opened here. */
         private boolean reopened;
 
@@ -124,7 +168,7 @@ final class StoreRecovery {
             boolean resumed = false;
             while (!resumed && pause(retryMillis) && awaitQuiet()) {
                 try {
-                    LedgerStore store = revived();
+                    EngineStore store = revived();
                     store.sync();
                     resume(store);
                     resumed = true;
@@ -139,30 +183,31 @@ final class StoreRecovery {
         }
 
         /** A store that takes writes, or has just been opened. */
-        private LedgerStore revived() {
-            LedgerStore store = failed.store();
-            if (!closed && !store.needsReopen()) {
+        private EngineStore revived() {
+            EngineStore store = failed.store();
+            if (failed.isReadable() && !store.needsReopen()) {
                 store.probe();
                 return store;
             }
-            if (!closed) {
+            if (failed.isReadable()) {
                 store.requireReopenable();
                 failed.closeStore();
-                closed = true;
             }
-            LedgerStore opened = reopen.get();
+            EngineStore opened = reopen.get();
             failed.readFrom(opened);
-            closed = false;
             reopened = true;
             return opened;
         }
 
-        /** Logs a reason once. Refused clients always get the newest reason: the first failure may have been a consequence. */
+        /**
+         * Logs a reason once. Refused clients always get the newest reason: the first failure may have been a
+         * consequence.
+         */
         private void warn(String reason) {
             if (!reason.equals(lastReason)) {
                 LOG.warn("The store still fails; tried again every {} ms: {}", retryMillis, reason);
                 lastReason = reason;
-                gate.close(TapGate.Reason.STORE_FAILED, reason);
+                refusals.add(Refusals.Reason.STORE_FAILED, reason);
             }
         }
 
@@ -183,6 +228,115 @@ final class StoreRecovery {
                 Thread.currentThread().interrupt();
                 return false;
             }
+        }
+    }
+
+    /**
+     * The time between two failures of the store. All replicas of a generation start from the same state of the store.
+     *
+     * <p>A failed commit or sync ends the generation for all shards: the effects of that step and of later ones never
+     * happen, and all replicas are dropped. {@link StoreRecovery} begins the next generation when the store works
+     * again. Safe for all threads.
+     */
+    final class Generation {
+        /** The failure that ended a generation. */
+        enum Cause {
+            /** A commit, or a read in a step, failed: nothing was written. */
+            WRITE,
+            /** A sync failed: earlier commits may be lost. */
+            SYNC,
+            /** A bug: going on could damage the data. */
+            BROKEN
+        }
+
+        /**
+         * How a generation ended.
+         *
+         * @param cause what failed
+         * @param reason a sentence for users and operators
+         */
+        record Failure(Cause cause, String reason) {}
+
+        private final int number;
+        private volatile EngineStore store;
+        private volatile boolean readable = true;
+        private final AtomicReference<Failure> failure = new AtomicReference<>();
+
+        /**
+         * @param number counts the generations of this process
+         * @param store open, with durable content
+         */
+        Generation(int number, EngineStore store) {
+            this.number = number;
+            this.store = store;
+        }
+
+        int number() {
+            return number;
+        }
+
+        /** The store; read-only after the end of the generation. */
+        EngineStore store() {
+            return store;
+        }
+
+        /** Reads the store. A closed store causes a {@link StoreException}, so that the client tries again. */
+        <T> T read(Function<EngineStore, T> reading) {
+            try {
+                return reading.apply(store);
+            } catch (IllegalStateException e) {
+                // The store is closed: the node stops, or the recovery opens the store again.
+                throw new StoreException("the store is closed for the moment; try again", e);
+            }
+        }
+
+        /** Throws a {@link StoreException} if this generation has failed. */
+        void requireWorking() {
+            if (failed()) {
+                throw new StoreException(failure().reason(), null);
+            }
+        }
+
+        /** Closes the failed store. There are no reads until {@link #readFrom}. */
+        void closeStore() {
+            readable = false;
+            store.close();
+        }
+
+        /** Reads from a newly opened store until the next generation begins. */
+        void readFrom(EngineStore opened) {
+            store = opened;
+            readable = true;
+        }
+
+        boolean isReadable() {
+            return readable;
+        }
+
+        boolean failed() {
+            return failure.get() != null;
+        }
+
+        /** The failure that ended it; null while it lasts. */
+        Failure failure() {
+            return failure.get();
+        }
+
+        /** Ends this generation; only the first failure counts. */
+        void fail(Cause cause, Throwable thrown) {
+            Failure first = new Failure(cause, reason(cause, thrown));
+            if (failure.compareAndSet(null, first)) {
+                beginRecovery(this, first, thrown);
+            }
+        }
+
+        private static String reason(Cause cause, Throwable thrown) {
+            String what = thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
+            return switch (cause) {
+                case WRITE -> "the store cannot write: " + what;
+                case SYNC -> "the store cannot make writes durable: " + what;
+                case BROKEN -> "the node stopped taking writes after an internal error: " + what;
+            };
         }
     }
 }

@@ -1,45 +1,47 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that makes steps durable. It takes all waiting steps, syncs the store once, and releases their effects: counts are
- * published, taps are answered, messages leave. Steps that arrive meanwhile share the next sync. The writers bound the queue.
+ * The thread that makes steps durable. It takes all waiting steps, syncs the store once, and releases their effects:
+ * counts are published, taps are answered, messages leave. Steps that arrive meanwhile share the next sync. The writers
+ * bound the queue.
  */
 final class SyncStage implements Runnable, Effects {
     private static final Logger LOG = LoggerFactory.getLogger(SyncStage.class);
     private static final int CHUNK = 128;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Takes what leaves the engine. Called by the sync stage, so it must not block. */
-    interface Listener {
-        /** A shard's step is durable and its counts are published; its taps are not answered yet. */
-        void durable(Outcome outcome);
-
-        void send(List<ShardSend> sends);
-    }
-
     /** A step, its generation, and a callback for when the step's effects were released or dropped. */
     private record Waiting(Generation generation, CommittedStep step, Runnable released) {}
 
     private final PublishedCounts counts;
     private final ShardViews views;
-    private final Replies replies;
     private final EngineCounters counters;
-    private final Listener listener;
+    private final Consumer<Outcome> durable;
+    private final Consumer<List<ShardSend>> links;
     private final Wakeup wakeup = new Wakeup();
     private final MessagePassingQueue<Waiting> queue = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
     private final AtomicLong outstanding = new AtomicLong();
@@ -48,16 +50,26 @@ final class SyncStage implements Runnable, Effects {
     private volatile boolean stopping;
     private int generation;
 
+    /**
+     * Both callbacks run on this stage's thread and must not block.
+     *
+     * @param durable takes a shard's outcome after its counts are published, and before its taps are answered
+     * @param links takes messages for peers
+     */
     SyncStage(
-            PublishedCounts counts, ShardViews views, Replies replies, EngineCounters counters, Listener listener) {
+            PublishedCounts counts,
+            ShardViews views,
+            EngineCounters counters,
+            Consumer<Outcome> durable,
+            Consumer<List<ShardSend>> links) {
         this.counts = counts;
         this.views = views;
-        this.replies = replies;
         this.counters = counters;
-        this.listener = listener;
+        this.durable = durable;
+        this.links = links;
     }
 
-    /** Sets who is told of changed counts. */
+    /** Sets the listener for changed counts. */
     void watch(CountWatch by) {
         watch = by;
     }
@@ -127,8 +139,8 @@ final class SyncStage implements Runnable, Effects {
     }
 
     /**
-     * Makes steps durable. Never syncs a failed generation: after a failed write, a sync can make a fault permanent that would
-     * heal by itself.
+     * Makes steps durable. Never syncs a failed generation: after a failed write, a sync can make a fault permanent
+     * that would heal by itself.
      */
     private boolean isDurable(Generation of, List<CommittedStep> steps) {
         if (of.failed()) {
@@ -137,7 +149,7 @@ final class SyncStage implements Runnable, Effects {
         long begun = System.nanoTime();
         try {
             if (CommittedStep.sync(steps, of.store())) {
-                counters.turns.synced(System.nanoTime() - begun);
+                counters.observer.synced(System.nanoTime() - begun);
                 counters.syncs.increment();
             }
             return true;
@@ -151,7 +163,7 @@ final class SyncStage implements Runnable, Effects {
     private void abandon(Generation of, List<CommittedStep> steps) {
         List<Input.Tap> taps = new ArrayList<>();
         steps.forEach(step -> taps.addAll(step.taps()));
-        replies.fail(taps, of.failure().reason());
+        fail(taps, of.failure().reason());
     }
 
     @Override
@@ -161,7 +173,7 @@ final class SyncStage implements Runnable, Effects {
             counts.forget(shard);
         }
         outcome.counts().forEach((subject, columns) -> counts.publish(generation, shard, subject, columns));
-        // After the counts, which include the early columns that are removed here.
+        // This comes second: the counts above include the early columns that are removed here.
         outcome.ahead().forEach((subject, columns) -> counts.publishEarly(generation, shard, subject, columns));
         if (outcome.recount()) {
             watch.changedAll();
@@ -170,7 +182,7 @@ final class SyncStage implements Runnable, Effects {
         outcome.counts().keySet().forEach(watch::changed);
         outcome.ahead().keySet().forEach(watch::changed);
         views.publish(outcome.view());
-        listener.durable(outcome);
+        durable.accept(outcome);
     }
 
     private void tellOwner(RegisterWrite register) {
@@ -182,15 +194,49 @@ final class SyncStage implements Runnable, Effects {
 
     @Override
     public void answer(List<Outcome.Reply> answers) {
-        replies.complete(answers);
+        callBack(answers, Outcome.Reply::tap, reply -> ((PendingTap) reply.tap()).complete(reply.result()));
+        counters.tapsAnswered.add(answers.size());
+    }
+
+    /** Tells taps that they may or may not be durable, and why. Any thread. */
+    void fail(Collection<Input.Tap> taps, String reason) {
+        callBack(taps, tap -> tap, tap -> ((PendingTap) tap).fail(reason));
+        counters.tapsFailed.add(taps.size());
+    }
+
+    /** Gives each executor one task with all its answers, in order: waking an event loop costs more than an answer. */
+    private static <T> void callBack(Collection<T> items, Function<T, Input.Tap> tapOf, Consumer<T> answer) {
+        IdentityHashMap<Executor, List<T>> groups = new IdentityHashMap<>();
+        for (T item : items) {
+            PendingTap tap = (PendingTap) tapOf.apply(item);
+            groups.computeIfAbsent(tap.executor(), executor -> new ArrayList<>())
+                    .add(item);
+        }
+        groups.forEach((executor, group) -> {
+            try {
+                executor.execute(() -> answerEach(group, answer));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Dropped {} answers, because their event loop has stopped", group.size());
+            }
+        });
+    }
+
+    private static <T> void answerEach(List<T> group, Consumer<T> answer) {
+        for (T item : group) {
+            try {
+                answer.accept(item);
+            } catch (RuntimeException e) {
+                SafeLog.error(LOG, "An answer to a tap failed; the others go on", e);
+            }
+        }
     }
 
     @Override
     public void send(List<ShardSend> sends) {
-        afterwards(() -> listener.send(sends));
+        afterwards(() -> links.accept(sends));
     }
 
-    /** Runs what follows the answers. It cannot take them back, so an error here does not stop the node. */
+    /** Runs work that follows the answers. The answers are already sent, so an error here does not stop the node. */
     private static void afterwards(Runnable effect) {
         try {
             effect.run();

@@ -6,8 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Wakes one thread that polls for work. {@link #ring} costs a fence while that thread is busy, and one system call when it
- * sleeps.
+ * Wakes one thread that polls for work. {@link #ring} costs a fence while that thread is busy, and one system call when
+ * it sleeps.
  */
 final class Wakeup {
     private static final VarHandle SLEEPER;
@@ -25,8 +25,9 @@ final class Wakeup {
 
     /** Wakes the sleeping thread, if any. Any thread; publish the work first. */
     void ring() {
-        // This thread publishes the work, then looks for a sleeper. The sleeper publishes itself, then looks for work. With the
-        // two fences, at least one of them sees the other. The ordered store of a queue alone does not guarantee that.
+        // This thread publishes the work, then looks for a sleeper. The sleeper publishes itself, then looks for work.
+        // With the two fences, at least one of them sees the other. The ordered store of a queue alone does not
+        // guarantee that.
         VarHandle.fullFence();
         if (sleeper != null) {
             Thread woken = (Thread) SLEEPER.getAndSet(this, null);
@@ -37,7 +38,7 @@ final class Wakeup {
     }
 
     /**
-     * Sleeps until {@link #ring}, the timeout or a spurious wakeup. Only the thread that polls.
+     * Sleeps until {@link #ring}, the timeout or a spurious wakeup. Only the polling thread calls this.
      *
      * @param nanos the timeout
      * @param quiet whether there is no work; checked once more before the sleep

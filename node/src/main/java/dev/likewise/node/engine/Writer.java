@@ -1,8 +1,11 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
+import dev.likewise.node.engine.Mailbox.ShardInput;
+import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.replica.Input;
@@ -15,19 +18,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A thread that owns some shards. In each cycle it takes inputs from the mailbox, steps their shards, writes all changes in one
- * commit, and gives the step to the sync stage. The next cycle runs while the sync stage makes the step durable. So under load many
- * taps share one commit and one sync, without a timer.
+ * A thread that owns some shards. In each cycle it takes inputs from the mailbox, steps their shards, writes all
+ * changes in one commit, and gives the step to the sync stage. The next cycle runs while the sync stage makes the step
+ * durable. So under load many taps share one commit and one sync, without a timer.
  */
 final class Writer implements Runnable {
+    /**
+     * A tap that may have waited longer in its socket is refused, because its age is unknown. Event loops know the
+     * earliest arrival to the second, so this also finds several short pauses in a row.
+     */
+    private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A longer wait in the node counts as age, because the user may have tapped in another region meanwhile. */
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /**
      * What all writers of a node share. All of it is safe for all threads.
      *
      * @param spread whether a post is in several shards
-     * @param generation the current generation
+     * @param recovery has the current generation and the durable member table
      * @param replicas creates the state machines of the shards
      */
     record Context(
@@ -35,11 +50,11 @@ final class Writer implements Runnable {
             boolean spread,
             SystemClock clock,
             PauseWatch pauses,
-            Supplier<Generation> generation,
+            StoreRecovery recovery,
             Stepper.Factory replicas,
-            MemberBook members,
+
             ShardViews views,
-            Replies replies,
+
             SyncStage sync,
             EngineCounters counters) {}
 
@@ -63,7 +78,7 @@ final class Writer implements Runnable {
         this.context = context;
         this.driver = new ReplicaDriver(shards, context.replicas());
         this.mailbox = new Mailbox(context.settings().mailboxTaps(), wakeup);
-        this.backlog = new Semaphore(context.settings().syncBacklogTurns());
+        this.backlog = new Semaphore(context.settings().syncBacklogSteps());
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
         this.pace = new CatchUpPace(context.settings().catchUpPercent());
@@ -129,9 +144,9 @@ final class Writer implements Runnable {
     }
 
     private void cycle() {
-        Generation current = context.generation().get();
+        Generation current = context.recovery().current();
         Now now = context.clock().now();
-        pace.turnBegins(System.nanoTime());
+        pace.stepBegins(System.nanoTime());
         try {
             if (current != loaded && !current.failed()) {
                 load(current);
@@ -162,7 +177,7 @@ final class Writer implements Runnable {
     /** Sleeps until there is work. */
     private void sleep(Now now) {
         long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
-        long rest = pace.turnEnds(System.nanoTime());
+        long rest = pace.stepEnds(System.nanoTime());
         if (rest > 0) {
             wakeup.await(Math.min(untilTick, rest), mailbox::hasOnlyRecords);
         } else {
@@ -172,7 +187,7 @@ final class Writer implements Runnable {
 
     /** Creates all replicas from the store, where everything is durable. */
     private void load(Generation generation) {
-        driver.load(generation.store(), context.members().durable(), context.views()::publish);
+        driver.load(generation.store(), context.recovery().members(), context.views()::publish);
         loaded = generation;
     }
 
@@ -183,29 +198,38 @@ final class Writer implements Runnable {
 
     private void takeInputs() {
         EngineSettings settings = context.settings();
-        mailbox.drainLane(this::take, settings.turnPeerInputs(), settings.turnPeerBytes());
+        mailbox.drainCountLane(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
         if (pace.mayTakeRecords() || stopping) {
-            mailbox.drainFromPeers(this::take, settings.turnPeerInputs(), settings.turnPeerBytes());
+            mailbox.drainFromPeers(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
             pace.tookRecords(mailbox.recordBytes() > 0);
         }
-        // After the clock was read: a later pause cannot make a stamp too new.
+        // The step has already read its time, so a later pause cannot make a stamp too new.
         context.pauses().look();
         List<Input.Tap> late = new ArrayList<>();
-        if (mailbox.drainTaps(input -> takeTap(input, late), settings.turnTaps()) > 0) {
+        if (mailbox.drainTaps(input -> takeTap(input, late), settings.stepTaps()) > 0) {
             pace.tookTaps();
         }
         if (!late.isEmpty()) {
-            context.replies().fail(late, "the node stood still, and how long this tap has waited is not known");
+            context.sync().fail(late, "the node stood still, and how long this tap has waited is not known");
         }
     }
 
+    /** Gives a tap to the driver, or adds it to {@code late} if its age is unknown (ADR 0015). */
     private void takeTap(ShardInput input, List<Input.Tap> late) {
         PendingTap tap = (PendingTap) input.input();
-        if (context.pauses().isAgeKnown(tap)) {
-            driver.take(input.shard(), tap);
-        } else {
-            late.add(tap);
+        // A recovered tap keeps its original time, so its wait does not matter.
+        if (tap.again().isEmpty()) {
+            TapRequest.Age age = tap.request().age();
+            if (context.pauses().pausedAfter(age.arrivedAfter()) || age.readAt() - age.arrivedAfter() > UNREAD_NANOS) {
+                late.add(tap);
+                return;
+            }
+            long waited = System.nanoTime() - age.readAt();
+            if (waited > WAIT_NANOS) {
+                tap.setWaited(TimeUnit.NANOSECONDS.toMicros(waited));
+            }
         }
+        driver.take(input.shard(), tap);
     }
 
     private void take(ShardInput input) {
@@ -234,23 +258,185 @@ final class Writer implements Runnable {
         }
         long begun = System.nanoTime();
         generation.store().commit(commits, receipts, TimeUnit.MICROSECONDS.toMillis(now.wallMicros()));
-        context.counters().turns.committed(System.nanoTime() - begun, taps);
+        context.counters().observer.committed(System.nanoTime() - begun, taps);
         context.counters().commits.increment();
         return true;
     }
 
     /** Fails the taps of a step, because the generation has failed. */
     private void abandon(Generation generation) {
-        context.replies().fail(driver.abandon(), generation.failure().reason());
+        context.sync().fail(driver.abandon(), generation.failure().reason());
         left = generation;
     }
 
-    private void failLeftovers() {
-        // The mailbox allows only one consumer at a time.
-        synchronized (this) {
-            List<Input.Tap> taps = new ArrayList<>();
-            mailbox.drainTaps(input -> taps.add((Input.Tap) input.input()), Integer.MAX_VALUE);
-            context.replies().fail(taps, "the node stops");
+    /** Fails the taps in the mailbox. Synchronized, because the mailbox allows only one consumer at a time. */
+    private synchronized void failLeftovers() {
+        List<Input.Tap> taps = new ArrayList<>();
+        mailbox.drainTaps(input -> taps.add((Input.Tap) input.input()), Integer.MAX_VALUE);
+        context.sync().fail(taps, "the node stops");
+    }
+
+    /**
+     * When a writer ticks its shards. All writers of a node tick at the same moments, so that idle shards cause one
+     * write a writer and one sync a node. Only the writer uses this.
+     */
+    static final class TickSchedule {
+        private final long periodMillis;
+        private long dueTicks;
+
+        /**
+         * @param periodMillis the period, 1 or more
+         * @param nowTicks the current time, see {@link SystemClock#ticks}
+         */
+        TickSchedule(long periodMillis, long nowTicks) {
+            this.periodMillis = periodMillis;
+            this.dueTicks = after(nowTicks);
+        }
+
+        private long after(long ticks) {
+            return (Math.floorDiv(ticks, periodMillis) + 1) * periodMillis;
+        }
+
+        /** Whether a tick is due; true once a tick. Missed ticks are skipped. */
+        boolean takeDue(long nowTicks) {
+            boolean due = nowTicks >= dueTicks;
+            if (due) {
+                dueTicks = after(nowTicks);
+            }
+            return due;
+        }
+
+        /** The time until the next tick; at least 0. */
+        long millisUntilDue(long nowTicks) {
+            return Math.max(0, dueTicks - nowTicks);
+        }
+    }
+
+    /**
+     * Limits the time that a writer spends on peers' records while taps come. After a step with records, if more of
+     * them wait, the writer takes none for a while, so that records get their share of the time and no more. Taps and
+     * count lane messages go on. Without taps there is no limit. Only the writer uses this.
+     */
+    static final class CatchUpPace {
+        private static final long TAPS_COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
+        private static final int ALL = 100;
+
+        private final int percent;
+        private long now;
+        private long restUntil;
+        private long tappedAt;
+        private boolean tapped;
+        private boolean more;
+
+        /** @param percent the records' share of the time, 1 to 100 */
+        CatchUpPace(int percent) {
+            this.percent = percent;
+        }
+
+        void stepBegins(long nanos) {
+            now = nanos;
+            more = false;
+        }
+
+        /** Whether this step may take records. */
+        boolean mayTakeRecords() {
+            return !isResting(now);
+        }
+
+        private boolean isResting(long nanos) {
+            return restUntil != 0 && nanos - restUntil < 0;
+        }
+
+        /** The step has taken records, or there were none. */
+        void tookRecords(boolean moreWait) {
+            more = moreWait;
+            restUntil = 0;
+        }
+
+        void tookTaps() {
+            tapped = true;
+            tappedAt = now;
+        }
+
+        /** Ends the step. Returns for how many nanoseconds to take no records; 0 or less for no pause. */
+        long stepEnds(long nanos) {
+            boolean tapsCome = tapped && nanos - tappedAt < TAPS_COUNT_NANOS;
+            if (more && tapsCome) {
+                restUntil = nanos + (nanos - now) * (ALL - percent) / percent;
+            }
+            return isResting(nanos) ? restUntil - nanos : 0;
+        }
+    }
+
+    /**
+     * Detects pauses of the process (ADR 0015). A stopped process, a moved machine or a long garbage collection leaves
+     * taps in sockets for an unknown time. Writers cannot detect this alone, because they also wait for the disk. So a
+     * thread reads the clock every 100 ms, and a gap in its readings is a pause. Writers read the clock too before they
+     * take taps, so that they never miss a pause that has just ended. Safe for all threads.
+     */
+    static final class PauseWatch {
+        /** Shorter pauses look like a busy machine. */
+        private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+        private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+        private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
+
+        private final LongSupplier nanos;
+        private final Thread thread = new Thread(this::run, "likewise-pauses");
+        private volatile boolean stopping;
+        private volatile long seen;
+        /** A moment within the last pause; at first a moment before all taps. */
+        private volatile long pause;
+
+        /** @param nanos as {@link System#nanoTime} */
+        PauseWatch(LongSupplier nanos) {
+            this.nanos = nanos;
+            this.seen = nanos.getAsLong();
+            this.pause = seen - TimeUnit.DAYS.toNanos(1);
+        }
+
+        void start() {
+            thread.setDaemon(true);
+            seen = nanos.getAsLong();
+            thread.start();
+        }
+
+        void stop() {
+            stopping = true;
+            LockSupport.unpark(thread);
+        }
+
+        private void run() {
+            while (!stopping) {
+                look();
+                LockSupport.parkNanos(BEAT_NANOS);
+            }
+        }
+
+        /** Reads the clock, and notes a pause if there was one. */
+        void look() {
+            long now = nanos.getAsLong();
+            if (now - seen > PAUSE_NANOS) {
+                notePause(now);
+            }
+            seen = now;
+        }
+
+        private synchronized void notePause(long now) {
+            long gap = now - seen;
+            if (gap > PAUSE_NANOS) {
+                // Keep this order: other threads must not see the new clock without the pause.
+                pause = seen + PAUSE_NANOS / 2;
+                seen = now;
+                LOG.warn(
+                        "this process stood still for {} ms: taps that may have waited meanwhile are refused",
+                        TimeUnit.NANOSECONDS.toMillis(gap));
+            }
+        }
+
+        /** Whether the process paused after a moment. Call {@link #look} first. */
+        boolean pausedAfter(long momentNanos) {
+            return pause - momentNanos > 0;
         }
     }
 }

@@ -1,14 +1,15 @@
 package dev.likewise.node.store;
 
+import dev.likewise.node.store.Keys.Family;
 import java.util.function.ToIntFunction;
 
 /**
- * Writes RocksDB's own form of a write batch, so that a batch crosses into native code once and not row by row: 12 bytes
- * of header (8 zero bytes, the number of rows as 4 bytes little-endian), then for each row a tag, the family's number and
- * the lengths of key and value as varints. For one thread.
+ * Builds a write batch in RocksDB's own format, so that it crosses into native code once and not for each row. The
+ * header has 12 bytes: 8 zero bytes and the number of rows, little-endian. Each row has a tag, the family's number, the
+ * key and the value; numbers and lengths are varints. For one thread.
  *
- * <p>A malformed batch makes every later write fail until the store is opened again; a test compares the bytes with those
- * of {@code WriteBatch}. Source: {@code db/write_batch.cc} and {@code db/dbformat.h} in RocksDB.
+ * <p>A malformed batch makes every later write fail until the store is opened again. So a test compares the bytes with
+ * those of {@code WriteBatch}. Source: {@code db/write_batch.cc} and {@code db/dbformat.h} in RocksDB.
  */
 final class BatchWriter {
     private static final int HEADER_BYTES = 12;
@@ -48,10 +49,16 @@ final class BatchWriter {
         out.varint(value.size()).raw(value);
     }
 
-    /** Adds a row with the key in {@link #key} and a value of its own. */
+    /** Adds a row with the key in {@link #key} and the given value. */
     void put(Family family, byte[] bytes) {
         row(PUT, family);
         out.varint(bytes.length).raw(bytes);
+    }
+
+    /** Adds a row of {@code meta} with a fixed key. */
+    void putMeta(byte[] name, byte[] bytes) {
+        key().raw(name);
+        put(Family.META, bytes);
     }
 
     /** Deletes the row with the key in {@link #key}. */
@@ -59,7 +66,7 @@ final class BatchWriter {
         row(DELETE, family);
     }
 
-    /** Deletes all rows from the key in {@link #key} to the one in {@link #value}, the latter left out. */
+    /** Deletes the rows from the key in {@link #key}, inclusive, to the key in {@link #value}, exclusive. */
     void deleteRange(Family family) {
         row(DELETE_RANGE, family);
         out.varint(value.size()).raw(value);

@@ -5,8 +5,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what {@link ByteWriter} wrote. Every fault is an {@link IllegalArgumentException}, which {@link Rows} turns into
- * one that says which row is damaged.
+ * Reads what {@link ByteWriter} wrote. Damaged bytes cause an {@link IllegalArgumentException}, which
+ * {@link Keys.Family#decode} turns into an error for operators.
  */
 final class ByteReader {
     private final ByteBuffer bytes;
@@ -61,7 +61,7 @@ final class ByteReader {
         return (value >>> 1) ^ -(value & 1);
     }
 
-    /** A number of things that each take at least a byte. */
+    /** A count of items. Each item takes at least a byte, so the count must fit the remaining bytes. */
     int count() {
         int n = smallVarint();
         require(n);
@@ -85,7 +85,7 @@ final class ByteReader {
         return id;
     }
 
-    /** An id that goes on to the end. */
+    /** An id that takes all remaining bytes. */
     String lastId() {
         return utf8(bytes.remaining());
     }

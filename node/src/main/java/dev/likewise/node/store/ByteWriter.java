@@ -5,19 +5,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes being written: a growing buffer that can be used again. For one thread. */
+/** A growing, reusable buffer of bytes. For one thread. */
 final class ByteWriter {
     private byte[] bytes;
     private int size;
 
-    /**
-     * @param capacity how many bytes fit before it grows
-     */
+    /** @param capacity how many bytes fit before it grows */
     ByteWriter(int capacity) {
         bytes = new byte[capacity];
     }
 
-    /** Forgets what was written. */
+    /** Empties the buffer. */
     ByteWriter clear() {
         size = 0;
         return this;
@@ -86,8 +84,8 @@ final class ByteWriter {
     /**
      * An id in UTF-8, without its length.
      *
-     * @throws IllegalArgumentException if it breaks the rules of {@link Ids}: a control character in it would be taken for
-     *     the end, and half a surrogate pair would become another id
+     * @throws IllegalArgumentException if the id breaks the rules of {@link Ids}. A control character could be read as
+     *     the id's end, and half a surrogate pair would become another id
      */
     ByteWriter id(String id) {
         int length = id.length();

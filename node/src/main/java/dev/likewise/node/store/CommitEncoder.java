@@ -7,6 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.MemberRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;
@@ -16,7 +17,7 @@ import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
 import java.util.NavigableMap;
 
-/** Turns commits into the rows of one batch, those of derived families included. For one thread and one batch. */
+/** Turns commits into the rows of one batch, including the rows of derived families. For one thread and one batch. */
 final class CommitEncoder {
     private static final byte[] NO_VALUE = {};
 
@@ -30,15 +31,15 @@ final class CommitEncoder {
 
     void add(Commit commit) {
         int shard = commit.shard();
-        commit.registers().forEach(write -> addEdge(shard, write));
-        // Behind the rows that follow from the registers: the later entry of a batch wins.
+        commit.registers().forEach(write -> addRegister(shard, write));
+        // Explicit rows come after the rows derived from registers, because the later entry of a batch wins.
         commit.memberRows().forEach(this::addMemberRow);
         commit.columns().forEach((subject, columns) -> addColumns(shard, subject, columns));
         commit.records().forEach(record -> addRecord(shard, record));
         commit.trims().forEach((origin, last) -> trim(shard, origin, last));
         commit.stage().forEach(write -> addStage(shard, write));
         Keys.shardState(batch.key(), shard);
-        ShardStateCodec.write(batch.value(), commit.state(), numbers);
+        Values.writeShardState(batch.value(), commit.state(), numbers);
         batch.put(Family.META);
     }
 
@@ -46,12 +47,12 @@ final class CommitEncoder {
         table.add(batch, receipts, wallMillis, numbers);
     }
 
-    private void addEdge(int shard, RegisterWrite write) {
+    private void addRegister(int shard, RegisterWrite write) {
         Keys.register(batch.key(), shard, write.key());
         if (write.after().isNone()) {
             batch.delete(Family.EDGES);
         } else {
-            RegisterCodec.write(batch.value(), write.after(), numbers);
+            Values.writeRegister(batch.value(), write.after(), numbers);
             batch.put(Family.EDGES);
         }
         moveMember(write.key(), write.before().register(), write.after().register());
@@ -84,7 +85,7 @@ final class CommitEncoder {
     private void moveTombstone(int shard, RegisterWrite write) {
         StoredRegister before = write.before();
         StoredRegister after = write.after();
-        // Even if both are the same row: the later entry of a batch wins.
+        // This also works if both keys are equal, because the later entry of a batch wins.
         if (before.register().isTombstone()) {
             tombstoneKey(shard, write.key(), before);
             batch.delete(Family.TOMBSTONES);
@@ -104,10 +105,10 @@ final class CommitEncoder {
         columns.forEach((replica, column) -> {
             Keys.column(batch.key(), shard, subject, numbers.applyAsInt(replica));
             if (column.equals(PnCounter.ZERO)) {
-                // A zero column is none, see PnVector; a derived one may come to that.
+                // PnVector has no zero columns. A derived column can become zero.
                 batch.delete(Family.COLUMNS);
             } else {
-                ColumnCodec.write(batch.value(), column);
+                Values.writeColumn(batch.value(), column);
                 batch.put(Family.COLUMNS);
             }
         });
@@ -134,13 +135,13 @@ final class CommitEncoder {
             batch.delete(Family.STAGE);
         } else if (write instanceof StageWrite.Erase erase) {
             Keys.stage(batch.key(), shard, erase.id(), erase.first());
-            // The row behind the last: no chunk has that number, as the key's last part is unsigned.
+            // The range's end is exclusive. An overflow is harmless, because the key's last part is unsigned.
             Keys.stage(batch.value(), shard, erase.id(), erase.last() + 1);
             batch.deleteRange(Family.STAGE);
         }
     }
 
-    /** The whole batch, with the numbers that it is the first to use. */
+    /** The whole batch, with the replica numbers that are not written yet. */
     byte[] toBytes() {
         for (ReplicaTable.Entry entry : numbers.unwritten()) {
             Keys.replica(batch.key(), entry.number());
@@ -150,7 +151,7 @@ final class CommitEncoder {
         return batch.toBytes();
     }
 
-    /** To be called once the batch was written. */
+    /** Call this after the batch was written. */
     void written() {
         numbers.written();
     }

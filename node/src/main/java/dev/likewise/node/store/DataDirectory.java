@@ -4,6 +4,8 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.store.Database.NativeStack;
+import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
 import java.io.File;
 import java.io.IOException;
@@ -14,27 +16,39 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.util.StdErrLogger;
 
 /**
- * A node's data directory. The database is in {@code db} below it: made as {@code db.new} and renamed when it is whole, so
- * that a crash while it is made leaves no half of one, and movable although the directory itself may be a mount point.
+ * Creates, checks and opens the database in a node's data directory.
+ *
+ * <p>The database is in the subdirectory {@code db}, so it can be moved even if the data directory is a mount point. It
+ * is created as {@code db.new} and then renamed, so a crash never leaves half a database.
  */
-final class DataDirectory {
+public final class DataDirectory {
+    /** The only format that this version writes and reads. */
+    private static final int FORMAT = 1;
+
     private static final String OR_ANOTHER = ", or use another data directory";
     private static final String UNFINISHED = "db.new";
 
-    /** What {@link #tryOut} writes; gone afterwards, unless the process was killed meanwhile. */
+    /** The temporary file of {@link #tryOut}. It stays only if the process is killed meanwhile. */
     private static final String TRIAL = "trial";
 
-    /** About as much as opening a store writes at the least. */
+    /** Opening a store writes at least about this much. */
     private static final int TRIAL_BYTES = 64 << 10;
 
     private final Path dir;
@@ -49,7 +63,7 @@ final class DataDirectory {
         this.name = name;
     }
 
-    /** With the database that is not renamed yet. */
+    /** A directory whose database is still named {@code db.new}. */
     static DataDirectory unfinished(Path dir) {
         return new DataDirectory(dir, UNFINISHED);
     }
@@ -84,13 +98,11 @@ final class DataDirectory {
     private static byte[] firstRows(Database database, StoreIdentity identity, MemberTable members) {
         BatchWriter batch = new BatchWriter(database::familyNumber, Keys.CAPACITY);
         batch.key().raw(Keys.FORMAT);
-        batch.value().varint(Meta.FORMAT);
+        batch.value().varint(FORMAT);
         batch.put(Family.META);
-        batch.key().raw(Keys.IDENTITY);
-        batch.put(Family.META, identity.toBytes());
+        batch.putMeta(Keys.IDENTITY, identity.toBytes());
         if (!members.equals(MemberTable.EMPTY)) {
-            batch.key().raw(Keys.MEMBER_TABLE);
-            batch.put(Family.META, Canonical.MEMBER_TABLE.encode(members));
+            batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         }
         return batch.toBytes();
     }
@@ -102,10 +114,10 @@ final class DataDirectory {
     }
 
     /**
-     * Tries whether the disk takes writes and makes them durable, with a small file of its own.
+     * Tests with a small file whether the disk takes writes and makes them durable.
      *
-     * @param bytesFree how much room there has to be besides
-     * @throws StoreException if it does not, or has less
+     * @param bytesFree the free space that is required
+     * @throws StoreException if the write fails, or the disk has less space
      */
     void tryOut(long bytesFree) {
         Path trial = dir.resolve(TRIAL);
@@ -120,7 +132,7 @@ final class DataDirectory {
             try (FileChannel channel = FileChannel.open(trial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 ByteBuffer trialBytes = ByteBuffer.allocate(TRIAL_BYTES);
                 while (trialBytes.hasRemaining()) {
-                    // Less than all is no error yet; the next one is.
+                    // A partial write does not throw. The next write reports the error.
                     channel.write(trialBytes);
                 }
                 channel.force(true);
@@ -140,16 +152,14 @@ final class DataDirectory {
         return (bytes >> 20) + " MiB";
     }
 
-    /** Opens what is there, whatever cluster it is of. */
+    /** Opens the database and checks its format, but not its cluster. */
     Database open(StoreSettings options) {
-        if (!holdsStore()) {
-            throw new StoreRefusedException("no store in " + dir + ": it has to be created first");
-        }
+        requireStore();
         try {
             requireFamilies();
             Database database = openLocked(db(), options, false);
             try {
-                requireFormat(new Meta(database).format());
+                requireFormat(database.get(Family.META, Keys.FORMAT));
                 return database;
             } catch (RuntimeException e) {
                 database.close();
@@ -160,13 +170,52 @@ final class DataDirectory {
         }
     }
 
+    private void requireStore() {
+        if (!holdsStore()) {
+            throw new StoreRefusedException("no store in " + dir + ": it has to be created first");
+        }
+    }
+
+    /**
+     * Reads the identity of the store in a data directory, even while another process uses it. Changes nothing on the
+     * disk. Blocks while RocksDB reads the WAL.
+     *
+     * @throws StoreRefusedException if there is no store, or another version wrote it
+     * @throws StoreException if the store cannot be read; for a store in use, another try may succeed
+     */
+    public static StoreIdentity identity(Path dir) {
+        DataDirectory directory = new DataDirectory(dir);
+        directory.requireStore();
+        RocksDB.loadLibrary();
+        try (NativeStack natives = new NativeStack()) {
+            DBOptions options = natives.add(new DBOptions());
+            // Without a logger, even a read-only RocksDB begins a new LOG file in the directory.
+            options.setLogger(natives.add(new StdErrLogger(InfoLogLevel.FATAL_LEVEL)));
+            ColumnFamilyOptions families = natives.add(new ColumnFamilyOptions());
+            List<ColumnFamilyDescriptor> wanted = List.of(
+                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, families),
+                    new ColumnFamilyDescriptor(Family.META.diskName(), families));
+            List<ColumnFamilyHandle> opened = new ArrayList<>();
+            RocksDB rocks =
+                    natives.add(RocksDB.openReadOnly(options, directory.db().toString(), wanted, opened));
+            opened.forEach(natives::add);
+            ColumnFamilyHandle meta = opened.get(1);
+            directory.requireFormat(rocks.get(meta, Keys.FORMAT));
+            return StoreIdentity.of(rocks.get(meta, Keys.IDENTITY));
+        } catch (RocksDBException | IllegalArgumentException e) {
+            throw new StoreException(
+                    "cannot read the store in " + dir + " (" + e.getMessage() + "): check the disk", e);
+        }
+    }
+
     private String notOpened(RocksDBException e, StoreSettings options) {
         if (WritePath.isNoSpace(e)) {
             return "no space left in " + dir + " to open the store: free " + mebibytes(options.writeBufferBytes())
                     + " and try again; nothing is lost";
         }
         return "cannot open the store in " + dir + " (" + e.getMessage()
-                + "): check the disk; only if what is on it is damaged, set the directory aside and let the node start over";
+                + "): check the disk; only if what is on it is damaged, set the directory aside and let the node"
+                + " start over";
     }
 
     private static Database openLocked(Path path, StoreSettings options, boolean create) throws RocksDBException {
@@ -182,25 +231,25 @@ final class DataDirectory {
     }
 
     private void requireFamilies() throws RocksDBException {
-        Set<String> expected = Arrays.stream(Family.values())
-                .map(family -> new String(family.diskName(), StandardCharsets.US_ASCII))
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> expected =
+                Arrays.stream(Family.values()).map(Family::label).collect(Collectors.toCollection(TreeSet::new));
         expected.add(new String(RocksDB.DEFAULT_COLUMN_FAMILY, StandardCharsets.US_ASCII));
         try (Options options = new Options()) {
             List<byte[]> names = RocksDB.listColumnFamilies(options, db().toString());
             Set<String> found = names.stream()
                     .map(name -> new String(name, StandardCharsets.UTF_8))
                     .collect(Collectors.toCollection(TreeSet::new));
-            // None at all: the list could not be read. Opening says why.
+            // An empty list means that RocksDB could not read it. Opening reports the reason.
             if (!found.isEmpty() && !found.equals(expected)) {
                 throw otherFormat("families " + found);
             }
         }
     }
 
-    private void requireFormat(long format) {
-        if (format != Meta.FORMAT) {
-            throw otherFormat("format " + format + ", expected " + Meta.FORMAT);
+    private void requireFormat(byte[] value) {
+        long format = value == null ? 0 : Family.META.decode(Keys.FORMAT, () -> new ByteReader(value).varint());
+        if (format != FORMAT) {
+            throw otherFormat("format " + format + ", expected " + FORMAT);
         }
     }
 
@@ -225,7 +274,7 @@ final class DataDirectory {
         return placement.shards() + " shards and spread " + placement.spread();
     }
 
-    /** What all files of the database take, in bytes; those that come or go meanwhile may be missed. */
+    /** The size of the database's files in bytes. It may miss files that are created or deleted meanwhile. */
     long diskBytes() {
         File[] files = db().toFile().listFiles();
         return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();

@@ -1,16 +1,21 @@
 package dev.likewise.node.store;
 
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.store.Keys.Family;
+import dev.likewise.node.store.WritePath.Wal;
 import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -31,11 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB behind a {@link Gate}: rows of bytes in families. All methods may be called from any thread; after {@link
- * #close} all throw {@link IllegalStateException}.
+ * RocksDB behind a {@link CloseGuard}: rows of bytes in families. All methods may be called from any thread; after
+ * {@link #close} all throw {@link IllegalStateException}.
  */
 final class Database implements Wal, AutoCloseable {
-    /** Sees one row; says whether to go on. */
+    /** Visits one row and returns whether the scan continues. */
     interface RowVisitor {
         boolean visit(byte[] key, byte[] value);
     }
@@ -45,11 +50,11 @@ final class Database implements Wal, AutoCloseable {
     /** With fewer bytes than this in memtables, reading the WAL again takes less time than a flush. */
     private static final long FLUSHED_AT_CLOSE_BYTES = 1L << 20;
 
-    /** Those that are being flushed included. */
+    /** Includes memtables that are being flushed. */
     private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
 
     static {
-        // Not every class of RocksDB's does this by itself.
+        // Some classes of RocksDB do not load the native library themselves.
         RocksDB.loadLibrary();
     }
 
@@ -62,7 +67,7 @@ final class Database implements Wal, AutoCloseable {
     private final ReadOptions inMemory;
 
     private final WriteOptions writeOptions;
-    private final Gate gate = new Gate();
+    private final CloseGuard guard = new CloseGuard();
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
 
     private Database(Path dir, NativeStack natives, RocksDB rocks, Map<Family, ColumnFamilyHandle> handles) {
@@ -110,36 +115,36 @@ final class Database implements Wal, AutoCloseable {
         return dir;
     }
 
-    /** For what can be answered without a read: throws {@link IllegalStateException} all the same once closed. */
+    /** Throws {@link IllegalStateException} if the database is closed. For callers that may answer without a read. */
     void requireOpen() {
-        gate.check();
+        guard.check();
     }
 
-    /** The number that a batch names a family by. */
+    /** The family's number in a write batch. */
     int familyNumber(Family family) {
-        gate.enter();
+        guard.enter();
         try {
             return handles.get(family).getID();
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /** One row's value, null if there is no such row. */
     byte[] get(Family family, byte[] key) {
-        gate.enter();
+        guard.enter();
         try {
             return rocks.get(handles.get(family), readOptions, key);
         } catch (RocksDBException e) {
             throw unreadable(family, e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
-    /** One row as far as memory knows; never waits for the disk. */
+    /** Reads one row from memory only; never waits for the disk. */
     Peek peek(Family family, byte[] key) {
-        gate.enter();
+        guard.enter();
         try {
             byte[] value = rocks.get(handles.get(family), inMemory, key);
             return value == null ? Peek.NOTHING : new Peek(true, value);
@@ -149,17 +154,17 @@ final class Database implements Wal, AutoCloseable {
             }
             throw unreadable(family, e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /**
-     * What memory knows of a row.
+     * The result of a read from memory.
      *
-     * @param isKnown whether it knows
+     * @param isKnown false if only the disk has the answer
      * @param value the row's value, {@code null} if there is none
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Peek(boolean isKnown, byte[] value) {
         private static final Peek NOTHING = new Peek(true, null);
         private static final Peek UNKNOWN = new Peek(false, null);
@@ -174,21 +179,21 @@ final class Database implements Wal, AutoCloseable {
      * @param once whether the blocks read are not worth caching
      */
     void scan(Family family, byte[] from, byte[] to, boolean once, RowVisitor visitor) {
-        gate.enter();
+        guard.enter();
         try (ReadOptions options = new ReadOptions().setFillCache(!once)) {
             scan(family, from, to, options, visitor);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
-    /** To be called inside the gate. */
+    /** The caller must have entered the guard. */
     private void scan(Family family, byte[] from, byte[] to, ReadOptions options, RowVisitor visitor) {
-        // In this order, so that the iterator is closed before what it refers to.
+        // Keep this order: the iterator refers to the bound and must be closed first.
         try (Slice bound = new Slice(to);
                 RocksIterator rows = rocks.newIterator(handles.get(family), options.setIterateUpperBound(bound))) {
             for (rows.seek(from); rows.isValid() && visitor.visit(rows.key(), rows.value()); rows.next()) {
-                gate.check();
+                guard.check();
             }
             rows.status();
         } catch (RocksDBException e) {
@@ -198,7 +203,7 @@ final class Database implements Wal, AutoCloseable {
 
     /** About how many bytes a range of rows takes, in table files and in memory. */
     long approximateBytes(Family family, byte[] from, byte[] to) {
-        gate.enter();
+        guard.enter();
         try (Slice first = new Slice(from);
                 Slice end = new Slice(to)) {
             Range range = new Range(first, end);
@@ -206,19 +211,19 @@ final class Database implements Wal, AutoCloseable {
                             handles.get(family), List.of(range), SizeApproximationFlag.INCLUDE_FILES)[0];
             return files + rocks.getApproximateMemTableStats(handles.get(family), range).size;
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
-    /** All rows as they are now; whoever asks has to close it. */
+    /** Takes a snapshot of all rows. The caller must close it. */
     Pin pin() {
-        gate.enter();
+        guard.enter();
         try {
             Pin pin = new Pin(rocks.getSnapshot());
             pins.add(pin);
             return pin;
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
@@ -240,7 +245,7 @@ final class Database implements Wal, AutoCloseable {
             } catch (RocksDBException e) {
                 throw unreadable(family, e);
             } finally {
-                gate.leave();
+                guard.leave();
             }
         }
 
@@ -249,14 +254,14 @@ final class Database implements Wal, AutoCloseable {
             try (ReadOptions bounded = new ReadOptions(options)) {
                 Database.this.scan(family, from, to, bounded, visitor);
             } finally {
-                gate.leave();
+                guard.leave();
             }
         }
 
         private void enter() {
-            gate.enter();
+            guard.enter();
             if (!open) {
-                gate.leave();
+                guard.leave();
                 throw new IllegalStateException("closed");
             }
         }
@@ -265,9 +270,9 @@ final class Database implements Wal, AutoCloseable {
         @Override
         public void close() {
             try {
-                gate.enter();
+                guard.enter();
             } catch (IllegalStateException databaseClosed) {
-                // Whoever closed the database has released it.
+                // Closing the database has released the snapshot.
                 return;
             }
             try {
@@ -275,7 +280,7 @@ final class Database implements Wal, AutoCloseable {
                     release();
                 }
             } finally {
-                gate.leave();
+                guard.leave();
             }
         }
 
@@ -289,67 +294,65 @@ final class Database implements Wal, AutoCloseable {
 
     @Override
     public void write(byte[] batch) throws RocksDBException {
-        gate.enter();
+        guard.enter();
         try (WriteBatch rows = new WriteBatch(batch)) {
             rocks.write(writeOptions, rows);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     @Override
     public void sync() throws RocksDBException {
-        gate.enter();
+        guard.enter();
         try {
             rocks.syncWal();
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     /**
-     * Makes a database of its own of what is written, on the same file system by links where that goes.
+     * Copies the database. Uses hard links if the target is on the same file system.
      *
-     * @param to where; must not be there, what it is in must
+     * @param to a directory that does not exist; its parent must exist
      */
     void checkpoint(Path to) throws RocksDBException {
-        gate.enter();
+        guard.enter();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             checkpoint.createCheckpoint(to.toString());
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
-    /** A number that RocksDB knows of a family, see {@code DB::Properties}. */
+    /** A numeric property of a family, see {@code DB::Properties} in RocksDB. */
     long property(Family family, String name) {
-        gate.enter();
+        guard.enter();
         try {
             return rocks.getLongProperty(handles.get(family), name);
         } catch (RocksDBException e) {
             throw unreadable(family, e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
-    /** What all memtables take: at most this much has to be written when the WAL is read again. */
+    /** The size of all memtables. Replaying the WAL writes at most this much. */
     long memtableBytes() {
-        gate.enter();
+        guard.enter();
         try {
             return rocks.getAggregatedLongProperty(MEMTABLE_BYTES);
         } catch (RocksDBException e) {
             throw unreadable(Family.META, e);
         } finally {
-            gate.leave();
+            guard.leave();
         }
     }
 
     private StoreException unreadable(Family family, RocksDBException e) {
         return new StoreException(
-                "cannot read " + family.name().toLowerCase(Locale.ROOT) + " in " + dir + " (" + e.getMessage()
-                        + "): check the disk",
-                e);
+                "cannot read " + family.label() + " in " + dir + " (" + e.getMessage() + "): check the disk", e);
     }
 
     /** As {@link #close(boolean)}, without saving. */
@@ -359,12 +362,12 @@ final class Database implements Wal, AutoCloseable {
     }
 
     /**
-     * Waits until nobody is inside, then frees everything. Closing twice does nothing.
+     * Waits until all threads have left native code, then frees everything. A second call does nothing.
      *
-     * @param save whether to make durable what was written, and to spare the next opening the reading of a long WAL
+     * @param save whether to sync the WAL and flush large memtables, so that the next start is fast
      */
     void close(boolean save) {
-        if (gate.shut()) {
+        if (guard.shut()) {
             try {
                 if (save) {
                     save();
@@ -385,6 +388,99 @@ final class Database implements Wal, AutoCloseable {
         if (unflushed > FLUSHED_AT_CLOSE_BYTES) {
             try (FlushOptions options = new FlushOptions()) {
                 rocks.flush(options, List.copyOf(handles.values()));
+            }
+        }
+    }
+
+    /**
+     * Counts the threads in native code, so that no native object is freed while it is in use. RocksDB answers a read
+     * during or after {@code close()} with a segmentation fault (its issue 5234). Any number of threads may be inside.
+     * After {@link #shut}, no thread can enter.
+     */
+    static final class CloseGuard {
+        private static final int SHUT = 1 << 31;
+
+        private final AtomicInteger inside = new AtomicInteger();
+
+        /**
+         * Enters. After a successful call, the same thread must call {@link #leave}.
+         *
+         * @throws IllegalStateException if the guard is shut
+         */
+        void enter() {
+            if (inside.incrementAndGet() < 0) {
+                leave();
+                throw closed();
+            }
+        }
+
+        void leave() {
+            if (inside.decrementAndGet() == SHUT) {
+                synchronized (this) {
+                    notifyAll();
+                }
+            }
+        }
+
+        /**
+         * Long scans call this regularly, so that they do not delay closing.
+         *
+         * @throws IllegalStateException if the guard is shut; the caller must leave
+         */
+        void check() {
+            if (inside.get() < 0) {
+                throw closed();
+            }
+        }
+
+        /**
+         * Refuses new threads and waits until all others have left. The caller must not be inside.
+         *
+         * @return whether this call shut the guard
+         */
+        boolean shut() {
+            boolean first = inside.getAndUpdate(n -> n | SHUT) >= 0;
+            awaitEmpty();
+            return first;
+        }
+
+        private synchronized void awaitEmpty() {
+            boolean interrupted = false;
+            while (inside.get() != SHUT) {
+                try {
+                    wait();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private static IllegalStateException closed() {
+            return new IllegalStateException("the store is closed");
+        }
+    }
+
+    /**
+     * Closes native objects in the reverse order of their creation, so each one closes before the objects that it uses.
+     * RocksDB's objects have no finalizers. For one thread at a time.
+     */
+    static final class NativeStack implements AutoCloseable {
+
+        private final Deque<AbstractNativeReference> objects = new ArrayDeque<>();
+
+        /** Keeps an object until {@link #close}. */
+        <T extends AbstractNativeReference> T add(T object) {
+            objects.push(object);
+            return object;
+        }
+
+        @Override
+        public void close() {
+            while (!objects.isEmpty()) {
+                objects.pop().close();
             }
         }
     }

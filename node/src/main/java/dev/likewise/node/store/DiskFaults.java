@@ -1,21 +1,22 @@
 package dev.likewise.node.store;
 
 import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.store.WritePath.Wal;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * The fault that is on a disk now. It outlives the store that is opened and closed under it, so it is handed to each one. Safe
- * for all threads.
+ * The fault that is injected into a disk. It lasts while stores are closed and opened, so each store gets the same
+ * instance. Safe for all threads.
  */
 public final class DiskFaults {
     private static final String WHY = "a fault put on this disk on purpose, see /v1/admin/disk";
 
     private DiskFault fault = DiskFault.NONE;
 
-    /** Puts a fault on the disk in the place of the one before. Syncs that are being delayed go by the new one. */
+    /** Replaces the fault. The new fault also applies to syncs that are being delayed. */
     public synchronized void put(DiskFault now) {
         fault = now;
         notifyAll();
@@ -25,7 +26,7 @@ public final class DiskFaults {
         return fault;
     }
 
-    /** A log under this fault. */
+    /** Wraps a write-ahead log, so that the fault applies to it. */
     Wal on(Wal sound) {
         return new Wal() {
             @Override
@@ -39,13 +40,13 @@ public final class DiskFaults {
                 requireSound();
                 sound.sync();
                 delay();
-                // A sync that fails late is no less failed.
+                // A failure that was injected during the delay also fails this sync.
                 requireSound();
             }
         };
     }
 
-    /** @throws StoreException if the disk fails: who asks whether a store can be opened again sees this disk, too */
+    /** @throws StoreException if a failure is injected, because a broken disk could not open a store either */
     void requireReopenable() {
         if (fault().fail()) {
             throw new StoreException("the disk fails: " + WHY, null);
@@ -58,7 +59,7 @@ public final class DiskFaults {
         }
     }
 
-    /** Until so much time has passed since the call, or the fault is another that says less. */
+    /** Waits for the fault's delay. A new fault with a shorter delay ends the wait sooner. */
     private synchronized void delay() {
         long begun = System.nanoTime();
         boolean interrupted = false;
@@ -67,7 +68,7 @@ public final class DiskFaults {
             try {
                 wait(left);
             } catch (InterruptedException e) {
-                // What was written is synced by now; only the answer is early.
+                // The data is already synced, so an early return is safe.
                 interrupted = true;
                 break;
             }

@@ -6,17 +6,22 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.Tombstone;
+import dev.likewise.replication.store.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The keys of all families. Integers are big-endian. An id that something follows ends with a zero byte, which no id
- * holds, so that the order of keys is the order of {@link Subject} and {@link RegisterKey}; a length in front would sort
- * short ids first.
+ * The keys of all families. Integers are big-endian. An id in the middle of a key ends with a zero byte, which no id
+ * contains. So keys sort like {@link Subject} and {@link RegisterKey}; a length prefix would sort short ids first.
  */
 final class Keys {
-    /** A capacity that every key but a record's fits in. */
+    /** The initial size of a key's buffer, in bytes. */
     static final int CAPACITY = 320;
 
     static final byte[] FORMAT = meta("format");
@@ -24,33 +29,43 @@ final class Keys {
     static final byte[] MEMBER_TABLE = meta("members");
     static final byte[] REPLICAS = meta("replica/");
 
-    /** Behind all keys of {@code members}: no UTF-8 has this byte. */
+    /** Sorts after all keys of {@code members}, because UTF-8 never has this byte. */
     static final byte[] BEYOND_MEMBERS = {-1};
 
     private static final byte[] SHARDS = meta("shard/");
 
     private Keys() {}
 
+    /** An empty buffer for one key. */
+    static ByteWriter buffer() {
+        return new ByteWriter(CAPACITY);
+    }
+
+    /** The smallest key after a key: the same key and a zero byte. */
+    static byte[] next(ByteWriter key) {
+        return key.u8(0).toBytes();
+    }
+
     private static byte[] meta(String name) {
         return name.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** {@code registers}: shard, relation, subject, member. */
+    /** {@code edges}: shard, relation, subject, member. */
     static ByteWriter register(ByteWriter out, int shard, RegisterKey key) {
         return subject(out, shard, key.subject()).id(key.member());
     }
 
-    /** The front of all keys of one subject in {@code registers} and {@code columns}. */
+    /** The prefix of all keys of one subject in {@code edges} and {@code columns}. */
     static ByteWriter subject(ByteWriter out, int shard, Subject subject) {
         return subject(shard(out, shard), subject);
     }
 
-    /** The front of all keys of one shard in every family but {@code members} and {@code meta}. */
+    /** The prefix of all keys of one shard in every family but {@code members} and {@code meta}. */
     static ByteWriter shard(ByteWriter out, int shard) {
         return out.u16(shard);
     }
 
-    /** The front of all keys of one relation in {@code registers} and {@code columns}, in one shard. */
+    /** The prefix of all keys of one relation in {@code edges} and {@code columns}, in one shard. */
     static ByteWriter relation(ByteWriter out, int shard, int relation) {
         return shard(out, shard).u8(relation);
     }
@@ -67,7 +82,7 @@ final class Keys {
                 .id(subject.id());
     }
 
-    /** The front of all keys of the list of what one member likes. */
+    /** The prefix of all keys of one member's list. */
     static ByteWriter memberList(ByteWriter out, String member, int relation) {
         return out.id(member).u8(0).u8(relation);
     }
@@ -91,7 +106,7 @@ final class Keys {
         return origin(out, shard, replica).u64(seq);
     }
 
-    /** The front of all keys of one origin in {@code log} and {@code tombstones}. */
+    /** The prefix of all keys of one origin in {@code log} and {@code tombstones}. */
     static ByteWriter origin(ByteWriter out, int shard, int replica) {
         return shard(out, shard).u32(replica);
     }
@@ -116,12 +131,12 @@ final class Keys {
         return receiptDay(out, day).id(user).u8(0).u64(key.high()).u64(key.low());
     }
 
-    /** The front of all keys of one day in {@code receipts}. */
+    /** The prefix of all keys of one day in {@code receipts}. */
     static ByteWriter receiptDay(ByteWriter out, int day) {
         return out.u32(day);
     }
 
-    /** {@code meta}: a replica's number, under which its text is kept. */
+    /** {@code meta}: a replica's number. The row's value is the replica's id. */
     static ByteWriter replica(ByteWriter out, int number) {
         return out.raw(REPLICAS).u32(number);
     }
@@ -131,7 +146,7 @@ final class Keys {
         return shard(out.raw(SHARDS), shard);
     }
 
-    /** Reads a key of {@code registers}. */
+    /** Reads a key of {@code edges}. */
     static RegisterKey register(byte[] key) {
         ByteReader in = new ByteReader(key);
         in.u16();
@@ -169,9 +184,9 @@ final class Keys {
     }
 
     /**
-     * The first key after all that begin with a prefix.
+     * The first key after all keys with this prefix.
      *
-     * @throws IllegalArgumentException if there is none, the prefix being all ones
+     * @throws IllegalArgumentException if all bits of the prefix are ones
      */
     static byte[] after(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
@@ -182,5 +197,60 @@ final class Keys {
             }
         }
         throw new IllegalArgumentException("no key after a prefix of ones only");
+    }
+
+    /** The column families. Their names are part of the format; their order here is not. */
+    enum Family {
+        /** The registers. They cannot be rebuilt from other families. */
+        EDGES,
+        /** The subjects of each member, newest first; derived from {@link #EDGES}. */
+        MEMBERS,
+        /** Each replica's column of each subject. */
+        COLUMNS,
+        /** The log records of all replicas, in their wire format. */
+        LOG,
+        /** The origin and record of each tombstone; derived from {@link #EDGES}. */
+        TOMBSTONES,
+        /** Chunks of incoming snapshots. */
+        STAGE,
+        /** Answers to taps with an idempotency key. */
+        RECEIPTS,
+        /** Format, identity, members, numbers of replicas, states of shards. */
+        META;
+
+        private static final Logger LOGGER = LoggerFactory.getLogger(Keys.class);
+
+        /** The name on disk, in messages and in metrics. */
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        byte[] diskName() {
+            return label().getBytes(StandardCharsets.US_ASCII);
+        }
+
+        /** Whether rows are read one by one and are often missing. A memtable filter speeds up such reads. */
+        boolean isReadByKey() {
+            return this == EDGES || this == RECEIPTS;
+        }
+
+        /**
+         * Decodes one row. The exception leaves out the key, because it is logged and a key may hold a post and a user.
+         * The log shows the key at DEBUG only.
+         *
+         * @throws StoreException if the bytes are damaged
+         */
+        <T> T decode(byte[] key, Supplier<T> decoding) {
+            try {
+                return decoding.get();
+            } catch (IllegalArgumentException | ArithmeticException e) {
+                LOGGER.debug(
+                        "A row of {} cannot be read: {}", this, HexFormat.of().formatHex(key));
+                throw new StoreException(
+                        "a row of " + label() + " cannot be read (" + e.getMessage()
+                                + "): the disk is damaged; set the data directory aside and let the node start over",
+                        e);
+            }
+        }
     }
 }

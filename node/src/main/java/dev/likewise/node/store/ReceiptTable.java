@@ -3,71 +3,86 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.store.Keys.Family;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
-/** The family {@code receipts}. Safe for all threads. */
+/**
+ * Keeps the receipts of idempotency keys in the family {@code receipts}. Safe for all threads.
+ *
+ * <p>A row's key begins with its day since 1970, so one range deletion removes expired days. A lookup tries all stored
+ * days, so it finds a receipt even after the clock was changed.
+ */
 final class ReceiptTable {
+    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final byte[] FIRST = {};
     private static final byte[] BEYOND = {-1};
 
     private final Database database;
     private final ReplicaTable replicas;
-    private final ReceiptDays days;
+    private final NavigableSet<Integer> days = new ConcurrentSkipListSet<>();
+    private final int keptDays;
 
-    /** Reads which days there are. */
+    /**
+     * Reads which days have receipts.
+     *
+     * @param ttlMillis the shortest time for which a receipt is kept
+     */
     ReceiptTable(Database database, ReplicaTable replicas, long ttlMillis) {
         this.database = database;
         this.replicas = replicas;
-        this.days = new ReceiptDays(ttlMillis);
+        this.keptDays = Math.toIntExact(Math.floorDiv(ttlMillis + DAY_MILLIS - 1, DAY_MILLIS));
         byte[] from = FIRST;
         while (from != null) {
             from = addDayFrom(from);
         }
     }
 
-    /** Adds the day of the first row from here on; where the next one begins, {@code null} if there was none. */
+    /**
+     * Notes the day of the first row at or after a key. Returns the next day's prefix, or {@code null} without a row.
+     */
     private byte[] addDayFrom(byte[] from) {
         byte[][] next = new byte[1][];
         database.scan(Family.RECEIPTS, from, BEYOND, true, (key, value) -> {
             int day = new ByteReader(key).u32();
             days.add(day);
-            next[0] = Keys.receiptDay(writer(), day + 1).toBytes();
+            next[0] = Keys.receiptDay(Keys.buffer(), day + 1).toBytes();
             return false;
         });
         return next[0];
     }
 
-    /** Adds rows to a batch; with the first of a day also what forgets the days that are over. */
+    /** Adds receipts to a batch. The first batch of a day also deletes the expired days. */
     void add(BatchWriter batch, List<Receipt> receipts, long wallMillis, ToIntFunction<ReplicaId> numbers) {
-        int today = ReceiptDays.of(wallMillis);
+        int today = Math.toIntExact(Math.floorDiv(wallMillis, DAY_MILLIS));
         if (days.add(today)) {
+            int firstKept = today - keptDays;
+            days.headSet(firstKept).clear();
             Keys.receiptDay(batch.key(), 0);
-            Keys.receiptDay(batch.value(), days.firstKept(today));
+            Keys.receiptDay(batch.value(), firstKept);
             batch.deleteRange(Family.RECEIPTS);
         }
         for (Receipt receipt : receipts) {
             Keys.receipt(batch.key(), today, receipt.user(), receipt.key());
-            ReceiptCodec.write(batch.value(), receipt, numbers);
+            Values.writeReceipt(batch.value(), receipt, numbers);
             batch.put(Family.RECEIPTS);
         }
     }
 
     Optional<Receipt> find(String user, ReceiptKey key) {
         database.requireOpen();
-        for (int day : days.newestFirst()) {
-            byte[] row = Keys.receipt(writer(), day, user, key).toBytes();
+        for (int day : days.descendingSet()) {
+            byte[] row = Keys.receipt(Keys.buffer(), day, user, key).toBytes();
             byte[] value = database.get(Family.RECEIPTS, row);
             if (value != null) {
-                return Optional.of(Rows.decode(
-                        Family.RECEIPTS, row, () -> ReceiptCodec.read(user, key, value, replicas::replica)));
+                return Optional.of(
+                        Family.RECEIPTS.decode(row, () -> Values.readReceipt(user, key, value, replicas::replica)));
             }
         }
         return Optional.empty();
-    }
-
-    private static ByteWriter writer() {
-        return new ByteWriter(Keys.CAPACITY);
     }
 }

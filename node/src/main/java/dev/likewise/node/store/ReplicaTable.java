@@ -1,21 +1,20 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.store.Keys.Family;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
  * The small numbers that stand for replicas in this store. They mean nothing elsewhere and are never compared. Safe for
- * any thread.
+ * all threads.
  *
- * <p>A number is given out in memory and written with the first batch that uses it. Until that batch is known to be
- * written, every other batch that uses the number writes it too; so whatever a crash cuts off the WAL, no number is left
- * in a row without its text.
+ * <p>A number is assigned in memory. Every batch that uses it also writes its replica's id, until one such batch is
+ * known to be written. So no row has a number without an id, wherever a crash cuts the WAL.
  */
 final class ReplicaTable {
     private final Map<ReplicaId, Entry> byId = new ConcurrentHashMap<>();
@@ -42,7 +41,18 @@ final class ReplicaTable {
         }
     }
 
-    /** Takes in what the store holds; before all else. */
+    /** Reads the table of a store. */
+    static ReplicaTable read(Database database) {
+        ReplicaTable replicas = new ReplicaTable();
+        database.scan(Family.META, Keys.REPLICAS, Keys.after(Keys.REPLICAS), false, (key, value) -> {
+            ReplicaId id = Family.META.decode(key, () -> ReplicaId.parse(new ByteReader(value).text()));
+            replicas.load(Keys.lastNumber(key), id);
+            return true;
+        });
+        return replicas;
+    }
+
+    /** Adds a stored entry. Call this before any number is assigned. */
     synchronized void load(int number, ReplicaId id) {
         if (number < 1 || byId.containsKey(id)) {
             throw new IllegalArgumentException("replica number " + number + " for " + id);
@@ -57,7 +67,7 @@ final class ReplicaTable {
         byId.put(entry.id, entry);
     }
 
-    /** The number of a replica, 0 if it has none: then no row can name it. */
+    /** The number of a replica; 0 if it has none, and so no rows. */
     int find(ReplicaId id) {
         Entry entry = byId.get(id);
         return entry == null ? 0 : entry.number;
@@ -75,7 +85,7 @@ final class ReplicaTable {
         return byId.get(id);
     }
 
-    /** The replica of a number, for {@link IntFunction}; {@link IllegalArgumentException} if there is none. */
+    /** The replica of a number; throws {@link IllegalArgumentException} if the number is unknown. */
     ReplicaId replica(int number) {
         ReplicaId[] known = byNumber;
         ReplicaId id = number > 0 && number < known.length ? known[number] : null;
@@ -98,12 +108,12 @@ final class ReplicaTable {
             return entry.number;
         }
 
-        /** What this batch has to write too. */
+        /** The entries that this batch must write. */
         List<Entry> unwritten() {
             return unwritten;
         }
 
-        /** The batch was written. */
+        /** Call this after the batch was written. */
         void written() {
             unwritten.forEach(entry -> entry.written = true);
         }

@@ -7,7 +7,10 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.config.Settings.StoreSettings;
-import dev.likewise.node.engine.LedgerStore;
+import dev.likewise.node.engine.EngineStore;
+import dev.likewise.node.store.Keys.Family;
+import dev.likewise.node.store.RocksShardReader.SparseRelations;
+import dev.likewise.node.store.WritePath.StoreHealth;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.NodeStore;
@@ -17,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,17 +29,16 @@ import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 
 /**
- * A {@link NodeStore} on disk, in one RocksDB. Beyond the port's contract, {@link #health} tells after a {@link
- * StoreException} whether to wait or to open the store again.
+ * A {@link NodeStore} on disk, in one RocksDB. After a {@link StoreException}, {@link #needsReopen} tells whether to
+ * wait or to open the store again.
  */
-public final class RocksNodeStore implements LedgerStore {
-    private static final int BYTES_PER_EDGE = 256;
+public final class RocksNodeStore implements EngineStore {
+    private static final int BYTES_PER_REGISTER = 256;
     private static final byte[] NO_KEY = {};
 
     private final DataDirectory directory;
     private final Database database;
     private final long writeBufferBytes;
-    private final Meta meta;
     private final StoreIdentity identity;
     private final ReplicaTable replicas;
     private final SparseRelations sparse;
@@ -51,9 +52,8 @@ public final class RocksNodeStore implements LedgerStore {
         this.directory = directory;
         this.database = database;
         this.writeBufferBytes = options.writeBufferBytes();
-        this.meta = new Meta(database);
-        this.identity = meta.identity();
-        this.replicas = meta.replicas();
+        this.identity = readIdentity(database);
+        this.replicas = ReplicaTable.read(database);
         this.sparse = SparseRelations.of(database, identity.placement().shards());
         this.writes = new WritePath(database.dir(), database);
         this.receipts = new ReceiptTable(database, replicas, options.receiptTtlMillis());
@@ -65,7 +65,12 @@ public final class RocksNodeStore implements LedgerStore {
         }
     }
 
-    /** Has faults put on the disk that this store is on; none before this call. To be called before the store is shared. */
+    private static StoreIdentity readIdentity(Database database) {
+        byte[] value = database.get(Family.META, Keys.IDENTITY);
+        return Family.META.decode(Keys.IDENTITY, () -> StoreIdentity.of(value));
+    }
+
+    /** Makes injected disk faults apply to this store. Call this before other threads get the store. */
     public RocksNodeStore under(DiskFaults onDisk) {
         faults = onDisk;
         writes = new WritePath(database.dir(), onDisk.on(database));
@@ -88,17 +93,16 @@ public final class RocksNodeStore implements LedgerStore {
         return create(dir, identity, MemberTable.EMPTY, options);
     }
 
-    /** As {@link #create(Path, StoreIdentity, StoreSettings)}, with members that are known. */
+    /** Like {@link #create(Path, StoreIdentity, StoreSettings)}, with an initial member table. */
     public static RocksNodeStore create(Path dir, StoreIdentity identity, MemberTable members, StoreSettings options) {
         new DataDirectory(dir).create(identity, members);
         return open(dir, options);
     }
 
     /**
-     * Opens a store of any cluster; {@link #identity} tells of which. Blocks; after a crash for as long as it takes to
-     * read the WAL, see {@link StoreSettings#walBytesMax}.
+     * Opens a store of any cluster. Blocks; after a crash it replays the WAL, see {@link StoreSettings#walBytesMax}.
      *
-     * @throws StoreRefusedException if there is none, or it is in use, or of another version
+     * @throws StoreRefusedException if the store is missing, in use, or written by another version
      * @throws StoreException if the disk fails
      */
     public static RocksNodeStore open(Path dir, StoreSettings options) {
@@ -106,10 +110,8 @@ public final class RocksNodeStore implements LedgerStore {
     }
 
     /**
-     * Opens a store that is still to be put into place: {@code db.new} in a directory, to be renamed {@code db}.
-     *
-     * @throws StoreRefusedException if there is none, or it is in use, or of another version
-     * @throws StoreException if the disk fails
+     * Opens the store in {@code db.new}, before its rename to {@code db}. Throws like {@link #open(Path,
+     * StoreSettings)}.
      */
     public static RocksNodeStore openUnfinished(Path dir, StoreSettings options) {
         return open(DataDirectory.unfinished(dir), options);
@@ -126,10 +128,9 @@ public final class RocksNodeStore implements LedgerStore {
     }
 
     /**
-     * Opens a store of a certain cluster.
+     * Opens a store and checks its cluster.
      *
-     * @throws StoreRefusedException as {@link #open(Path, StoreSettings)}, or if it is of another cluster, or of one with
-     *     other shards or spread
+     * @throws StoreRefusedException like {@link #open(Path, StoreSettings)}, or if cluster, shards or spread differ
      * @throws StoreException if the disk fails
      */
     public static RocksNodeStore open(Path dir, String cluster, ShardPlacement placement, StoreSettings options) {
@@ -144,15 +145,15 @@ public final class RocksNodeStore implements LedgerStore {
     }
 
     /**
-     * Tries whether a disk has room for opening the store on it, and takes writes durably. Blocks.
+     * Tests whether a disk has room to open a store, and takes durable writes. Blocks.
      *
-     * @throws StoreException if it has not, or does not
+     * @throws StoreException if the test fails
      */
     public static void requireRoom(Path dir, StoreSettings options) {
         new DataDirectory(dir).tryOut(options.writeBufferBytes());
     }
 
-    /** What was given to {@link #create}. */
+    /** The store's cluster and replica. */
     public StoreIdentity identity() {
         return identity;
     }
@@ -180,7 +181,7 @@ public final class RocksNodeStore implements LedgerStore {
         }
         int registers =
                 commits.stream().mapToInt(commit -> commit.registers().size()).sum();
-        CommitEncoder encoder = new CommitEncoder(batch(registers * BYTES_PER_EDGE), replicas);
+        CommitEncoder encoder = new CommitEncoder(batch(registers * BYTES_PER_REGISTER), replicas);
         for (Commit commit : commits) {
             Objects.checkIndex(commit.shard(), shards());
             encoder.add(commit);
@@ -208,7 +209,7 @@ public final class RocksNodeStore implements LedgerStore {
     }
 
     /** Whether the store takes writes, as far as the last attempt showed. */
-    public StoreHealth health() {
+    StoreHealth health() {
         return writes.health();
     }
 
@@ -217,55 +218,40 @@ public final class RocksNodeStore implements LedgerStore {
         return writes.health() == StoreHealth.NEEDS_REOPEN;
     }
 
-    /**
-     * Tries whether the store could be opened again, were it closed now: there has to be room for what would be written
-     * then, and a file beside the database has to be writable durably. On a full or failing disk opening fails, and then
-     * there are no reads either. Blocks.
-     *
-     * @throws StoreException if it could not, as far as that can be told
-     */
+    /** Requires room for all memtables, and a durable write of a file beside the database. */
     @Override
     public void requireReopenable() {
         faults.requireReopenable();
         directory.tryOut(Math.max(writeBufferBytes, database.memtableBytes()));
     }
 
-    /**
-     * Tries whether the store takes writes, by writing a row that is there already. Blocks.
-     *
-     * @throws StoreException if it does not; {@link #health} says whether it may later
-     */
+    /** Writes the identity row again, which changes no data. */
     @Override
     public void probe() {
         BatchWriter batch = batch(Keys.CAPACITY);
-        batch.key().raw(Keys.IDENTITY);
-        batch.put(Family.META, identity.toBytes());
+        batch.putMeta(Keys.IDENTITY, identity.toBytes());
         writes.write(batch.toBytes());
     }
 
     @Override
     public List<MemberRow> memberRows(Optional<MemberRow> after, int limit) {
-        return memberRows(after.map(RocksNodeStore::behind).orElse(NO_KEY), Keys.BEYOND_MEMBERS, true, limit);
+        return memberRows(after.map(RocksNodeStore::keyAfter).orElse(NO_KEY), Keys.BEYOND_MEMBERS, true, limit);
     }
 
     @Override
     public List<MemberRow> memberRows(String member, int relation, Optional<MemberRow> after, int limit) {
-        byte[] list =
-                Keys.memberList(new ByteWriter(Keys.CAPACITY), member, relation).toBytes();
-        return memberRows(after.map(RocksNodeStore::behind).orElse(list), Keys.after(list), false, limit);
+        byte[] list = Keys.memberList(Keys.buffer(), member, relation).toBytes();
+        return memberRows(after.map(RocksNodeStore::keyAfter).orElse(list), Keys.after(list), false, limit);
     }
 
-    /** The smallest key behind a row's. */
-    private static byte[] behind(MemberRow row) {
-        return Keys.member(new ByteWriter(Keys.CAPACITY), row.key(), row.time())
-                .u8(0)
-                .toBytes();
+    private static byte[] keyAfter(MemberRow row) {
+        return Keys.next(Keys.member(Keys.buffer(), row.key(), row.time()));
     }
 
     private List<MemberRow> memberRows(byte[] from, byte[] to, boolean once, int limit) {
         List<MemberRow> rows = new ArrayList<>();
         database.scan(Family.MEMBERS, from, to, once, (key, value) -> {
-            rows.add(Rows.decode(Family.MEMBERS, key, () -> Keys.member(key)));
+            rows.add(Family.MEMBERS.decode(key, () -> Keys.member(key)));
             return rows.size() < limit;
         });
         return rows;
@@ -273,41 +259,40 @@ public final class RocksNodeStore implements LedgerStore {
 
     @Override
     public MemberTable members() {
-        return meta.members();
+        byte[] value = database.get(Family.META, Keys.MEMBER_TABLE);
+        return value == null
+                ? MemberTable.EMPTY
+                : Family.META.decode(Keys.MEMBER_TABLE, () -> Canonical.MEMBER_TABLE.decode(value));
     }
 
     @Override
     public void saveMembers(MemberTable members) {
         BatchWriter batch = batch(Keys.CAPACITY);
-        batch.key().raw(Keys.MEMBER_TABLE);
-        batch.put(Family.META, Canonical.MEMBER_TABLE.encode(members));
+        batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         writes.write(batch.toBytes());
         writes.sync();
     }
 
     /**
-     * Makes this the store of another replica of the same node, durably on return. It has to be opened again before it is
-     * used.
+     * Gives this store to another replica of the same node; durable on return. Open the store again before using it.
      *
-     * @param members as that replica knows them
+     * @param members the member table of that replica
      */
     public void become(ReplicaId replica, MemberTable members) {
         BatchWriter batch = batch(Keys.CAPACITY);
-        batch.key().raw(Keys.IDENTITY);
-        batch.put(Family.META, new StoreIdentity(identity.cluster(), identity.placement(), replica).toBytes());
-        batch.key().raw(Keys.MEMBER_TABLE);
-        batch.put(Family.META, Canonical.MEMBER_TABLE.encode(members));
+        batch.putMeta(Keys.IDENTITY, new StoreIdentity(identity.cluster(), identity.placement(), replica).toBytes());
+        batch.putMeta(Keys.MEMBER_TABLE, Canonical.MEMBER_TABLE.encode(members));
         writes.write(batch.toBytes());
         writes.sync();
     }
 
     /**
-     * Makes a copy of this store while it is in use: all that was committed before the call, and of what is committed
-     * during it a first part, whole commits. On the same file system it takes little time and room, as the two share files.
-     * Blocks, and {@link #close} waits for it; what is copied is not durable on return.
+     * Copies this store while it is in use. The copy has all earlier commits, and a prefix of the concurrent ones. On
+     * the same file system it shares files with the store, and so takes little time and space. Blocks, and
+     * {@link #close} waits for it. The copy is not durable on return.
      *
-     * @param to the directory of the copy; must not be there, what it is in must
-     * @throws StoreException if this store takes no writes, or the disk fails; then nothing may be relied on at {@code to}
+     * @param to a directory that does not exist; its parent must exist
+     * @throws StoreException if this store takes no writes, or the disk fails; the copy is unusable then
      * @throws IllegalStateException if this store is closed
      */
     public void checkpoint(Path to) {
@@ -328,16 +313,16 @@ public final class RocksNodeStore implements LedgerStore {
     }
 
     /**
-     * How much it holds and has to do.
+     * The store's size and background work.
      *
-     * @throws StoreException if it cannot be read
-     * @throws IllegalStateException if it is closed
+     * @throws StoreException if the store cannot be read
+     * @throws IllegalStateException if the store is closed
      */
     public StoreLoad load() {
         SortedMap<String, StoreLoad.FamilyLoad> families = new TreeMap<>();
         for (Family family : Family.values()) {
             families.put(
-                    family.name().toLowerCase(Locale.ROOT),
+                    family.label(),
                     new StoreLoad.FamilyLoad(
                             database.property(family, "rocksdb.live-sst-files-size"),
                             database.property(family, "rocksdb.estimate-num-keys")));
@@ -345,7 +330,7 @@ public final class RocksNodeStore implements LedgerStore {
         return new StoreLoad(
                 logBytes(),
                 database.memtableBytes(),
-                // One cache is behind all families.
+                // All families share one cache.
                 database.property(Family.EDGES, "rocksdb.block-cache-usage"),
                 sum("rocksdb.estimate-pending-compaction-bytes"),
                 database.property(Family.EDGES, "rocksdb.num-running-compactions"),
@@ -362,27 +347,24 @@ public final class RocksNodeStore implements LedgerStore {
         return sum;
     }
 
-    /** How many bytes the store takes on disk, WAL included; about, as files come and go. */
+    /** The approximate size of the store on disk, including the WAL. */
     public long diskBytes() {
         return directory.diskBytes();
     }
 
-    /** Waits for reads and writes under way, but ends visits; makes durable what was committed, if that is possible. */
+    /** Aborts scans and waits for other reads and writes. Makes commits durable if the store still takes writes. */
     @Override
     public void close() {
         database.close(writes.health() == StoreHealth.WRITABLE);
     }
 
     /**
-     * How much a store holds and has to do, as RocksDB estimates it.
+     * RocksDB's estimates of a store's size and background work.
      *
-     * @param logBytes what all log records take on disk and in memory; trimmed ones count until they are compacted
-     * @param memtableBytes what was written and is not in table files yet
-     * @param blockCacheBytes what the block cache holds
-     * @param pendingCompactionBytes what compaction has to rewrite
-     * @param runningCompactions how many are under way
-     * @param runningFlushes how many are under way
-     * @param writeStopped whether no writes are taken until compaction has caught up
+     * @param logBytes all log records on disk and in memory; trimmed records count until they are compacted
+     * @param memtableBytes rows that are not in table files yet
+     * @param pendingCompactionBytes data that compaction must rewrite
+     * @param writeStopped whether writes wait until compaction has caught up
      * @param families by the name of each column family
      */
     public record StoreLoad(
@@ -397,8 +379,8 @@ public final class RocksNodeStore implements LedgerStore {
         /**
          * One column family.
          *
-         * @param tableBytes what its table files in use take
-         * @param rows about how many it has
+         * @param tableBytes the size of its live table files
+         * @param rows the approximate number of its rows
          */
         public record FamilyLoad(long tableBytes, long rows) {}
     }

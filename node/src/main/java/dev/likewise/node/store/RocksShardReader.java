@@ -3,8 +3,12 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.store.Keys.Family;
+import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.LogExtent;
@@ -14,11 +18,16 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
-/** Reads one shard. Holds nothing native itself. */
+/** Reads one shard: its current rows, or the rows of one {@link #moment}. Only a moment holds native resources. */
 final class RocksShardReader implements ShardReader {
     private final Database database;
     private final ReplicaTable replicas;
@@ -34,18 +43,26 @@ final class RocksShardReader implements ShardReader {
 
     @Override
     public ShardState state() {
-        return new Meta(database).shardState(shard, replicas);
+        return readState(database::get);
+    }
+
+    private ShardState readState(BiFunction<Family, byte[], byte[]> rows) {
+        byte[] key = Keys.shardState(Keys.buffer(), shard).toBytes();
+        byte[] value = rows.apply(Family.META, key);
+        return value == null
+                ? ShardState.EMPTY
+                : Family.META.decode(key, () -> Values.readShardState(value, replicas::replica));
     }
 
     @Override
     public List<StoredRegister> registers(List<RegisterKey> keys) {
         database.requireOpen();
         List<StoredRegister> registers = new ArrayList<>(keys.size());
-        ByteWriter writer = writer();
+        ByteWriter writer = Keys.buffer();
         for (RegisterKey key : keys) {
             byte[] row = Keys.register(writer.clear(), shard, key).toBytes();
             byte[] value = sparse.mayHold(key.subject()) ? database.get(Family.EDGES, row) : null;
-            registers.add(value == null ? StoredRegister.NONE : register(row, value));
+            registers.add(register(row, value));
         }
         return registers;
     }
@@ -56,22 +73,21 @@ final class RocksShardReader implements ShardReader {
         if (!sparse.mayHold(key.subject())) {
             return StoredRegister.NONE;
         }
-        byte[] row = Keys.register(writer(), shard, key).toBytes();
+        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
         Database.Peek peek = database.peek(Family.EDGES, row);
-        if (!peek.isKnown()) {
-            return null;
-        }
-        return peek.value() == null ? StoredRegister.NONE : register(row, peek.value());
+        return peek.isKnown() ? register(row, peek.value()) : null;
     }
 
     private StoredRegister register(byte[] key, byte[] value) {
-        return Rows.decode(Family.EDGES, key, () -> RegisterCodec.read(value, replicas::replica));
+        return value == null
+                ? StoredRegister.NONE
+                : Family.EDGES.decode(key, () -> Values.readRegister(value, replicas::replica));
     }
 
     @Override
     public PnVector columns(Subject subject) {
-        byte[] prefix = Keys.subject(writer(), shard, subject).toBytes();
-        ColumnsCollector collector = new ColumnsCollector(replicas, (found, columns) -> {});
+        byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
+        ColumnsCollector collector = new ColumnsCollector((found, columns) -> {});
         scan(Family.COLUMNS, prefix, false, collector);
         return collector.columns();
     }
@@ -83,26 +99,36 @@ final class RocksShardReader implements ShardReader {
         if (number == 0 || afterSeq == Long.MAX_VALUE) {
             return List.of();
         }
-        byte[] from = Keys.log(writer(), shard, number, afterSeq + 1).toBytes();
-        byte[] to = Keys.after(Keys.origin(writer(), shard, number).toBytes());
-        RecordsCollector collector = new RecordsCollector(origin, afterSeq, maxBytes);
-        database.scan(Family.LOG, from, to, false, collector);
-        return collector.records();
+        byte[] from = Keys.log(Keys.buffer(), shard, number, afterSeq + 1).toBytes();
+        byte[] to = Keys.after(Keys.origin(Keys.buffer(), shard, number).toBytes());
+        List<StoredRecord> records = new ArrayList<>();
+        long[] bytes = new long[1];
+        database.scan(Family.LOG, from, to, false, (key, value) -> {
+            long seq = Keys.logSeq(key);
+            bytes[0] += value.length;
+            // Stop at a gap or at the limit. The first record may exceed the limit.
+            if (seq != afterSeq + records.size() + 1 || (bytes[0] > maxBytes && !records.isEmpty())) {
+                return false;
+            }
+            records.add(Family.LOG.decode(key, () -> new StoredRecord(origin, seq, value)));
+            return bytes[0] < maxBytes;
+        });
+        return records;
     }
 
     @Override
     public void forEachRegister(BiConsumer<RegisterKey, StoredRegister> visitor) {
-        visitRegisters(Keys.shard(writer(), shard).toBytes(), true, visitor);
+        visitRegisters(Keys.shard(Keys.buffer(), shard).toBytes(), true, visitor);
     }
 
     @Override
     public void forEachRegisterOf(Subject subject, BiConsumer<RegisterKey, StoredRegister> visitor) {
-        visitRegisters(Keys.subject(writer(), shard, subject).toBytes(), false, visitor);
+        visitRegisters(Keys.subject(Keys.buffer(), shard, subject).toBytes(), false, visitor);
     }
 
     private void visitRegisters(byte[] prefix, boolean once, BiConsumer<RegisterKey, StoredRegister> visitor) {
         scan(Family.EDGES, prefix, once, (row, value) -> {
-            RegisterKey key = Rows.decode(Family.EDGES, row, () -> Keys.register(row));
+            RegisterKey key = Family.EDGES.decode(row, () -> Keys.register(row));
             visitor.accept(key, register(row, value));
             return true;
         });
@@ -110,18 +136,13 @@ final class RocksShardReader implements ShardReader {
 
     @Override
     public List<PresentMember> presentMembers(Subject subject, String after, int limit) {
-        byte[] prefix = Keys.subject(writer(), shard, subject).toBytes();
-        // The smallest key behind a key is that key and a zero byte.
-        byte[] from = after.isEmpty()
-                ? prefix
-                : Keys.register(writer(), shard, new RegisterKey(subject, after))
-                        .u8(0)
-                        .toBytes();
+        byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
+        byte[] from = firstKey(subject, after);
         List<PresentMember> members = new ArrayList<>();
         database.scan(Family.EDGES, from, Keys.after(prefix), false, (row, value) -> {
             Register register = register(row, value).register();
             if (register.present()) {
-                RegisterKey key = Rows.decode(Family.EDGES, row, () -> Keys.register(row));
+                RegisterKey key = Family.EDGES.decode(row, () -> Keys.register(row));
                 members.add(new PresentMember(key.member(), register));
             }
             return members.size() < limit;
@@ -129,10 +150,17 @@ final class RocksShardReader implements ShardReader {
         return members;
     }
 
+    /** The key at which a page of a subject's registers begins; {@code after} is "" for the first page. */
+    private byte[] firstKey(Subject subject, String after) {
+        return after.isEmpty()
+                ? Keys.subject(Keys.buffer(), shard, subject).toBytes()
+                : Keys.next(Keys.register(Keys.buffer(), shard, new RegisterKey(subject, after)));
+    }
+
     @Override
     public void forEachColumns(BiConsumer<Subject, PnVector> visitor) {
-        ColumnsCollector collector = new ColumnsCollector(replicas, visitor);
-        scan(Family.COLUMNS, Keys.shard(writer(), shard).toBytes(), true, collector);
+        ColumnsCollector collector = new ColumnsCollector(visitor);
+        scan(Family.COLUMNS, Keys.shard(Keys.buffer(), shard).toBytes(), true, collector);
         collector.end();
     }
 
@@ -143,7 +171,7 @@ final class RocksShardReader implements ShardReader {
         if (number == 0) {
             return LogExtent.NONE;
         }
-        byte[] from = Keys.origin(writer(), shard, number).toBytes();
+        byte[] from = Keys.origin(Keys.buffer(), shard, number).toBytes();
         byte[] to = Keys.after(from);
         long[] first = new long[1];
         database.scan(Family.LOG, from, to, false, (key, value) -> {
@@ -161,13 +189,12 @@ final class RocksShardReader implements ShardReader {
         int number = replicas.find(origin);
         List<Tombstone> found = new ArrayList<>();
         if (number != 0) {
-            byte[] from = after.map(row -> Keys.tombstone(writer(), shard, number, row.seq(), row.key())
-                            .u8(0)
-                            .toBytes())
-                    .orElseGet(() -> Keys.origin(writer(), shard, number).toBytes());
-            byte[] to = Keys.log(writer(), shard, number, lastSeq + 1).toBytes();
+            byte[] from = after.map(
+                            row -> Keys.next(Keys.tombstone(Keys.buffer(), shard, number, row.seq(), row.key())))
+                    .orElseGet(() -> Keys.origin(Keys.buffer(), shard, number).toBytes());
+            byte[] to = Keys.log(Keys.buffer(), shard, number, lastSeq + 1).toBytes();
             database.scan(Family.TOMBSTONES, from, to, false, (key, value) -> {
-                found.add(Rows.decode(Family.TOMBSTONES, key, () -> Keys.tombstone(key)));
+                found.add(Family.TOMBSTONES.decode(key, () -> Keys.tombstone(key)));
                 return found.size() < limit;
             });
         }
@@ -177,25 +204,243 @@ final class RocksShardReader implements ShardReader {
     @Override
     public Optional<StagedSnapshot> staged() {
         StagedRows rows = new StagedRows();
-        scan(Family.STAGE, Keys.shard(writer(), shard).toBytes(), true, rows);
+        scan(Family.STAGE, Keys.shard(Keys.buffer(), shard).toBytes(), true, rows);
         return rows.staged();
     }
 
     @Override
     public byte[] stagedChunk(long id, int chunk) {
-        return database.get(Family.STAGE, Keys.stage(writer(), shard, id, chunk).toBytes());
+        return database.get(
+                Family.STAGE, Keys.stage(Keys.buffer(), shard, id, chunk).toBytes());
     }
 
     @Override
     public ShardMoment moment() {
-        return new RocksMoment(database.pin(), replicas, shard);
+        return new RocksMoment(database.pin());
     }
 
     private void scan(Family family, byte[] prefix, boolean once, Database.RowVisitor visitor) {
         database.scan(family, prefix, Keys.after(prefix), once, visitor);
     }
 
-    private static ByteWriter writer() {
-        return new ByteWriter(Keys.CAPACITY);
+    /** Reads this shard from a RocksDB snapshot. */
+    private final class RocksMoment implements ShardMoment {
+        private final Database.Pin pin;
+
+        RocksMoment(Database.Pin pin) {
+            this.pin = pin;
+        }
+
+        @Override
+        public ShardState state() {
+            return readState(pin::get);
+        }
+
+        @Override
+        public PnVector columns(Subject subject) {
+            byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
+            ColumnsCollector collector = new ColumnsCollector((found, columns) -> {});
+            pin.scan(Family.COLUMNS, prefix, Keys.after(prefix), collector);
+            return collector.columns();
+        }
+
+        @Override
+        public List<SubjectColumns> columns(Optional<Subject> after, int limit) {
+            byte[] prefix = Keys.shard(Keys.buffer(), shard).toBytes();
+            byte[] from = after.map(subject -> Keys.after(
+                            Keys.subject(Keys.buffer(), shard, subject).toBytes()))
+                    .orElse(prefix);
+            List<SubjectColumns> rows = new ArrayList<>();
+            ColumnsCollector collector =
+                    new ColumnsCollector((subject, columns) -> rows.add(new SubjectColumns(subject, columns)));
+            pin.scan(
+                    Family.COLUMNS,
+                    from,
+                    Keys.after(prefix),
+                    (key, value) -> collector.visit(key, value) && rows.size() < limit);
+            if (rows.size() < limit) {
+                collector.end();
+            }
+            return rows;
+        }
+
+        @Override
+        public List<KeyedRegister> registers(Optional<RegisterKey> after, int limit) {
+            byte[] prefix = Keys.shard(Keys.buffer(), shard).toBytes();
+            byte[] from = after.map(key -> Keys.next(Keys.register(Keys.buffer(), shard, key)))
+                    .orElse(prefix);
+            return registers(from, Keys.after(prefix), limit);
+        }
+
+        @Override
+        public List<KeyedRegister> registers(Subject subject, String after, int limit) {
+            byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
+            return registers(firstKey(subject, after), Keys.after(prefix), limit);
+        }
+
+        private List<KeyedRegister> registers(byte[] from, byte[] to, int limit) {
+            List<KeyedRegister> rows = new ArrayList<>();
+            pin.scan(Family.EDGES, from, to, (key, value) -> {
+                RegisterKey register = Family.EDGES.decode(key, () -> Keys.register(key));
+                rows.add(new KeyedRegister(register, register(key, value)));
+                return rows.size() < limit;
+            });
+            return rows;
+        }
+
+        @Override
+        public List<StoredRegister> registers(List<RegisterKey> keys) {
+            List<StoredRegister> registers = new ArrayList<>(keys.size());
+            for (RegisterKey key : keys) {
+                byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+                byte[] value = pin.get(Family.EDGES, row);
+                registers.add(register(row, value));
+            }
+            return registers;
+        }
+
+        @Override
+        public Set<MemberRow> memberRows(Collection<MemberRow> rows) {
+            Set<MemberRow> found = new HashSet<>();
+            for (MemberRow row : rows) {
+                if (pin.get(
+                                Family.MEMBERS,
+                                Keys.member(Keys.buffer(), row.key(), row.time())
+                                        .toBytes())
+                        != null) {
+                    found.add(row);
+                }
+            }
+            return found;
+        }
+
+        @Override
+        public void close() {
+            pin.close();
+        }
+    }
+
+    /** Puts the rows of {@code columns} together, subject by subject. */
+    private final class ColumnsCollector implements Database.RowVisitor {
+        private final BiConsumer<Subject, PnVector> visitor;
+        private Subject subject;
+        private PnVector columns = PnVector.EMPTY;
+
+        /** @param visitor called for each subject when its last row was seen; for the last subject by {@link #end} */
+        ColumnsCollector(BiConsumer<Subject, PnVector> visitor) {
+            this.visitor = visitor;
+        }
+
+        @Override
+        public boolean visit(byte[] key, byte[] value) {
+            Subject of = Family.COLUMNS.decode(key, () -> Keys.columnSubject(key));
+            if (!of.equals(subject)) {
+                end();
+                subject = of;
+            }
+            columns = Family.COLUMNS.decode(
+                    key, () -> columns.with(replicas.replica(Keys.lastNumber(key)), Values.readColumn(value)));
+            return true;
+        }
+
+        PnVector columns() {
+            return columns;
+        }
+
+        void end() {
+            if (!columns.isEmpty()) {
+                visitor.accept(subject, columns);
+            }
+            columns = PnVector.EMPTY;
+        }
+    }
+
+    /** Finds the staged chunks among one shard's rows of {@code stage}. */
+    private static final class StagedRows implements Database.RowVisitor {
+        private long id;
+        private byte[] notes;
+        private int first;
+        private int last;
+
+        @Override
+        public boolean visit(byte[] key, byte[] value) {
+            int chunk = Keys.lastNumber(key);
+            if (chunk == 0) {
+                id = Keys.stageId(key);
+                notes = value;
+            } else {
+                first = first == 0 ? chunk : first;
+                last = chunk;
+            }
+            return true;
+        }
+
+        Optional<StagedSnapshot> staged() {
+            return notes == null ? Optional.empty() : Optional.of(new StagedSnapshot(id, notes, first, last));
+        }
+    }
+
+    /**
+     * Knows which subjects may have registers in the relations that hide counts. Few users set them, but every count
+     * read checks them. A bitmap by hash answers "none" without a lookup. A shared bit or a purged register causes a
+     * needless lookup: with a million subjects, in one read of eight.
+     *
+     * <p>Safe for all threads: a thread that sees a commit also sees the bits of its subjects.
+     */
+    static final class SparseRelations {
+        private static final int[] RELATIONS = {Relation.HIDES_COUNT, Relation.HIDES_COUNTS};
+
+        /** 1 MiB. */
+        private static final int BITS = 1 << 23;
+
+        private final AtomicLongArray words = new AtomicLongArray(BITS / Long.SIZE);
+
+        /** Builds the bitmap from all rows of these relations. */
+        static SparseRelations of(Database database, int shards) {
+            SparseRelations sparse = new SparseRelations();
+            ByteWriter writer = Keys.buffer();
+            for (int shard = 0; shard < shards; shard++) {
+                for (int relation : RELATIONS) {
+                    byte[] from = Keys.relation(writer.clear(), shard, relation).toBytes();
+                    database.scan(Family.EDGES, from, Keys.after(from), true, (row, value) -> {
+                        sparse.add(Family.EDGES
+                                .decode(row, () -> Keys.register(row))
+                                .subject());
+                        return true;
+                    });
+                }
+            }
+            return sparse;
+        }
+
+        /** Marks a subject; call this before its registers are written. Ignores other relations. */
+        void add(Subject subject) {
+            if (isSparse(subject)) {
+                int bit = bit(subject);
+                words.getAndUpdate(bit / Long.SIZE, word -> word | 1L << bit);
+            }
+        }
+
+        /** Whether a subject may have registers; always true for other relations. */
+        boolean mayHold(Subject subject) {
+            if (!isSparse(subject)) {
+                return true;
+            }
+            int bit = bit(subject);
+            return (words.get(bit / Long.SIZE) & 1L << bit) != 0;
+        }
+
+        private static boolean isSparse(Subject subject) {
+            for (int relation : RELATIONS) {
+                if (subject.relation() == relation) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private static int bit(Subject subject) {
+            return (int) (SubjectHash.of(subject.id()) + subject.relation()) & (BITS - 1);
+        }
     }
 }

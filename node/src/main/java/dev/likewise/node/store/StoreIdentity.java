@@ -4,11 +4,11 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 
 /**
- * What a data directory is: written when it is made, never changed.
+ * The cluster and replica that a store belongs to. Only {@link RocksNodeStore#become} changes it.
  *
  * @param cluster the cluster's name
  * @param placement the cluster's shards and spread
- * @param replica whose disk this is
+ * @param replica the owner of the store
  */
 public record StoreIdentity(String cluster, ShardPlacement placement, ReplicaId replica) {
     private static final int VERSION = 1;
@@ -30,8 +30,11 @@ public record StoreIdentity(String cluster, ShardPlacement placement, ReplicaId 
                 .toBytes();
     }
 
-    /** Reads what {@link #toBytes} wrote. */
+    /** Reads the bytes of {@link #toBytes}; throws {@link IllegalArgumentException} if they are damaged or null. */
     static StoreIdentity of(byte[] bytes) {
+        if (bytes == null) {
+            throw new IllegalArgumentException("its identity is missing");
+        }
         ByteReader in = new ByteReader(bytes);
         int version = in.u8();
         if (version != VERSION) {

@@ -3,8 +3,8 @@ package dev.likewise.node.store;
 import dev.likewise.replication.store.StoreException;
 
 /**
- * A data directory was not opened or made, because it is not what it should be; nothing in it was changed. Trying again
- * does not help: the message says what to do.
+ * A store was not opened or created, because its data directory does not fit. The directory is unchanged. Trying again
+ * does not help; the message says what to do.
  */
 public final class StoreRefusedException extends StoreException {
     private static final long serialVersionUID = 1L;

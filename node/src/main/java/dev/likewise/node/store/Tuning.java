@@ -1,6 +1,8 @@
 package dev.likewise.node.store;
 
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.store.Database.NativeStack;
+import dev.likewise.node.store.Keys.Family;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -15,7 +17,7 @@ import org.rocksdb.WALRecoveryMode;
 /** RocksDB's settings. None is part of the format. */
 final class Tuning {
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** What part of a memtable its filter may take; measured to turn a missing get of 4 µs into one of 1 µs. */
+    /** The filter's share of a memtable. Measured: reading a missing key takes 1 µs instead of 4 µs. */
     private static final double MEMTABLE_FILTER_RATIO = 0.1;
 
     private static final int METADATA_BLOCK_BYTES = 4 << 10;
@@ -28,9 +30,7 @@ final class Tuning {
     private final Cache cache;
     private final Filter filter;
 
-    /**
-     * @param natives takes what is made here
-     */
+    /** @param natives owns the native objects that this class creates */
     Tuning(NativeStack natives, StoreSettings options) {
         this.natives = natives;
         this.options = options;
@@ -43,7 +43,7 @@ final class Tuning {
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setDbWriteBufferSize(options.writeBufferBytes())
-                // Stops at the first hole: what is left is a prefix of the commits, over all families.
+                // Recovery stops at the first hole, so it keeps a prefix of the commits in all families.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxTotalWalSize(options.walBytesMax())
                 .setMaxOpenFiles(options.openFilesMax())
@@ -65,11 +65,9 @@ final class Tuning {
     }
 
     private BlockBasedTableConfig table() {
-        // Indexes and filters live in the cache, so that its size bounds the memory of a store of any size; in parts of
-        // a
-        // few KiB, as the filter of a whole file of small rows is larger than a shard of the cache, and would be read
-        // from
-        // the file with every get.
+        // Indexes and filters are in the cache, so that the cache bounds the memory of a store of any size. They are
+        // split into parts of a few KiB. A whole file's filter is larger than a shard of the cache, so every get would
+        // read it from the file again.
         return new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)

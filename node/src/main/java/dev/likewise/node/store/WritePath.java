@@ -9,21 +9,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and syncs, and what may still be done after one of them failed. Safe for any thread.
+ * Writes and syncs the WAL, and decides what is allowed after a failure. Safe for all threads.
  *
  * <ul>
- *   <li>A write that found the disk full: RocksDB heals itself when there is room again, unless the WAL is synced
- *       meanwhile, which would make the error permanent. So no sync until a write has succeeded.
- *   <li>Any other failed write, and every failed sync: permanent. What the kernel did with the pages is unknown, so
- *       trying again could report as durable what is lost. Nothing more is written until the store is opened again.
+ *   <li>A write finds the disk full. RocksDB heals itself when there is room again, but a sync meanwhile makes the
+ *       error permanent. So syncs are refused until a write has succeeded.
+ *   <li>Any other write fails, or a sync fails. This is permanent: the state of the kernel's pages is unknown, so a
+ *       retry could report lost data as durable. Writes are refused until the store is opened again.
  * </ul>
  *
- * A sync that is under way when a write fails cannot be called back; then it fails too, and the error is permanent.
+ * <p>A sync that is running when a write fails cannot be cancelled. It fails too, and the error is permanent.
  */
 final class WritePath {
     private static final Logger LOG = LoggerFactory.getLogger(WritePath.class);
 
-    /** One failure; compared by identity, so that a success only takes back a failure that it came after. */
+    /** Compared by identity, so that a successful write clears only a failure from before that write. */
     private static final class Failure {
         private final StoreHealth health;
         private final String message;
@@ -40,9 +40,7 @@ final class WritePath {
     private final Wal wal;
     private final AtomicReference<Failure> failure = new AtomicReference<>();
 
-    /**
-     * @param dir named in messages
-     */
+    /** @param dir named in messages */
     WritePath(Path dir, Wal wal) {
         this.dir = dir;
         this.wal = wal;
@@ -74,9 +72,9 @@ final class WritePath {
     }
 
     /**
-     * Makes durable what was written.
+     * Makes earlier writes durable.
      *
-     * @throws StoreException if it may not be durable
+     * @throws StoreException if they may not be durable
      */
     void sync() {
         Failure before = failure.get();
@@ -114,11 +112,33 @@ final class WritePath {
         return new StoreException(now.message, now.cause);
     }
 
-    /** Whether it failed as the disk is full. */
+    /** Whether the cause is a full disk. */
     static boolean isNoSpace(RocksDBException e) {
         Status status = e.getStatus();
         return status != null
                 && status.getCode() == Status.Code.IOError
                 && status.getSubCode() == Status.SubCode.NoSpace;
+    }
+
+    /** The write-ahead log of a {@link Database}. Tests and {@link DiskFaults} replace it to inject failures. */
+    interface Wal {
+        /** Writes a batch, see {@link BatchWriter}, atomically: visible on return, not durable. */
+        void write(byte[] batch) throws RocksDBException;
+
+        /** Makes earlier writes durable. Does not block {@link #write} on other threads. */
+        void sync() throws RocksDBException;
+    }
+
+    /** Whether a store takes writes. It serves reads in every state. */
+    enum StoreHealth {
+        /** The store takes writes. */
+        WRITABLE,
+        /**
+         * The disk is full. Writes succeed again some seconds after there is room. Keep the store open meanwhile:
+         * opening fails on a full disk, and then reads stop too.
+         */
+        OUT_OF_SPACE,
+        /** The store takes no writes until it is closed and opened again. */
+        NEEDS_REOPEN
     }
 }

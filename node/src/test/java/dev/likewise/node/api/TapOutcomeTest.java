@@ -65,8 +65,7 @@ class TapOutcomeTest {
         assertThat(TapOutcome.of(plain, late, ONE_LIKE))
                 .isEqualTo(new TapOutcome(Kind.SUPERSEDED, true, LIKED.stamp(), 1));
 
-        TapRequest known =
-                new TapRequest(KEY, true, false, session(9, false), TapRequest.Age.now(), Optional.empty());
+        TapRequest known = new TapRequest(KEY, true, false, session(9, false), TapRequest.Age.now(), Optional.empty());
         assertThat(TapOutcome.of(known, late, ONE_LIKE))
                 .isEqualTo(new TapOutcome(Kind.SUPERSEDED, false, Stamp.NEVER, 0));
     }

@@ -33,7 +33,9 @@ class ConfigurationDocumentTest {
         assertThat(declared).allSatisfy(item -> {
             assertThat(item.setting().help().isEmpty()).isEqualTo(item.setting().fixed());
             assertThat(item.expected()).isNotEmpty();
-            item.defaults().forEach(value -> assertThat(item.parse(item.show(List.of(value)))).isEqualTo(value));
+            item.defaults()
+                    .forEach(value ->
+                            assertThat(item.parse(item.show(List.of(value)))).isEqualTo(value));
         });
     }
 }

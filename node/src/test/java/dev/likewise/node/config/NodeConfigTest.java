@@ -30,7 +30,8 @@ class NodeConfigTest {
 
         assertThat(config.placement()).isEqualTo(new ShardPlacement(16, 1));
         assertThat(config.settings().node().http().getPort()).isEqualTo(8080);
-        assertThat(config.settings().node().http().getAddress().isLoopbackAddress()).isTrue();
+        assertThat(config.settings().node().http().getAddress().isLoopbackAddress())
+                .isTrue();
         assertThat(config.settings().replication().maxClockDriftMillis()).isEqualTo(500);
         assertThat(config.settings().engine().writers()).isPositive();
         assertThat(config.peers()).isEmpty();
@@ -177,10 +178,11 @@ class NodeConfigTest {
                         "turn-inputs: '7' in --turn-inputs has no effect (fixed now: 1024): remove it",
                         "resend: '1s' in LIKEWISE_RESEND has no effect (fixed now: 3s): remove it",
                         "lane-every: '5s' in " + file + " has no effect (fixed now: 100ms): remove it");
-        assertThat(config.settings().engine().turnTaps()).isEqualTo(1_024);
+        assertThat(config.settings().engine().stepTaps()).isEqualTo(1_024);
         assertThat(config.settings().replication().heartbeatMillis()).isEqualTo(2_000);
         assertThat(config.effective()).doesNotContainKeys("turn-inputs", "resend", "lane-every");
-        assertThat(config.with("turn-inputs", "7").settings().engine().turnTaps()).isEqualTo(7);
+        assertThat(config.with("turn-inputs", "7").settings().engine().stepTaps())
+                .isEqualTo(7);
     }
 
     @Test
@@ -195,7 +197,8 @@ class NodeConfigTest {
         NodeConfig config =
                 NodeConfig.of("c", "eu", "eu-1", dir).with("insecure", "true").with("http", "0.0.0.0:8080");
 
-        assertThat(config.settings().node().http().getAddress().isAnyLocalAddress()).isTrue();
+        assertThat(config.settings().node().http().getAddress().isAnyLocalAddress())
+                .isTrue();
     }
 
     @Test
@@ -208,7 +211,8 @@ class NodeConfigTest {
         flags.put("admin-token-file", List.of("t"));
         NodeConfig config = NodeConfig.parse(flags, Map.of());
 
-        assertThat(config.settings().node().http().getAddress().isAnyLocalAddress()).isTrue();
+        assertThat(config.settings().node().http().getAddress().isAnyLocalAddress())
+                .isTrue();
         assertThat(config.effective()).containsEntry("jwt-secret-file", "s").containsEntry("admin-token-file", "t");
         flags.put("gossip", List.of("0.0.0.0:9080"));
         assertThatIllegalArgumentException()

@@ -18,7 +18,9 @@ record BreakingStepper(Stepper inner) implements Stepper {
 
     @Override
     public Outcome step(Now now, List<Input> inputs) {
-        if (inputs.stream().anyMatch(input -> input instanceof Input.Tap tap && tap.key().member().equals(POISON))) {
+        if (inputs.stream()
+                .anyMatch(input ->
+                        input instanceof Input.Tap tap && tap.key().member().equals(POISON))) {
             throw new IllegalStateException("invariant broken: " + POISON);
         }
         return inner.step(now, inputs);

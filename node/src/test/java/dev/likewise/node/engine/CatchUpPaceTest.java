@@ -2,6 +2,7 @@ package dev.likewise.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.engine.Writer.CatchUpPace;
 import org.junit.jupiter.api.Test;
 
 class CatchUpPaceTest {
@@ -9,52 +10,52 @@ class CatchUpPaceTest {
 
     private final CatchUpPace pace = new CatchUpPace(25);
 
-    /** A turn from one moment to another, in milliseconds; how many it rests then. */
-    private long turn(long from, long to, boolean tap, boolean moreRecords) {
-        pace.turnBegins(from * MILLI);
+    /** A step from one moment to another, in milliseconds; how many it rests then. */
+    private long step(long from, long to, boolean tap, boolean moreRecords) {
+        pace.stepBegins(from * MILLI);
         if (tap) {
             pace.tookTaps();
         }
         if (pace.mayTakeRecords()) {
             pace.tookRecords(moreRecords);
         }
-        return pace.turnEnds(to * MILLI) / MILLI;
+        return pace.stepEnds(to * MILLI) / MILLI;
     }
 
     @Test
     void recordsGetTheirShareWhileTapsCome() {
-        assertThat(turn(1_000, 1_008, true, true)).isEqualTo(24);
+        assertThat(step(1_000, 1_008, true, true)).isEqualTo(24);
         assertThat(pace.mayTakeRecords()).isFalse();
     }
 
     @Test
     void aTurnWithTapsOnlyDoesNotProlongTheRest() {
-        turn(1_000, 1_008, true, true);
-        assertThat(turn(1_010, 1_012, true, true)).isEqualTo(20);
-        assertThat(turn(1_032, 1_040, true, true))
+        step(1_000, 1_008, true, true);
+        assertThat(step(1_010, 1_012, true, true)).isEqualTo(20);
+        assertThat(step(1_032, 1_040, true, true))
                 .as("rested, took records again")
                 .isEqualTo(24);
     }
 
     @Test
     void whatFitsInATurnIsNotPaced() {
-        assertThat(turn(1_000, 1_008, true, false)).isZero();
+        assertThat(step(1_000, 1_008, true, false)).isZero();
     }
 
     @Test
     void withoutTapsNothingIsPaced() {
-        assertThat(turn(1_000, 1_008, false, true)).isZero();
-        turn(1_010, 1_018, true, true);
-        assertThat(turn(2_050, 2_058, false, true)).isZero();
+        assertThat(step(1_000, 1_008, false, true)).isZero();
+        step(1_010, 1_018, true, true);
+        assertThat(step(2_050, 2_058, false, true)).isZero();
     }
 
     @Test
     void allOfTheTimeIsNoRest() {
         CatchUpPace whole = new CatchUpPace(100);
-        whole.turnBegins(MILLI);
+        whole.stepBegins(MILLI);
         whole.tookTaps();
         whole.tookRecords(true);
 
-        assertThat(whole.turnEnds(9 * MILLI)).isZero();
+        assertThat(whole.stepEnds(9 * MILLI)).isZero();
     }
 }

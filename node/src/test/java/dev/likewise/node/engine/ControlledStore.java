@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A store in memory whose syncs can be held and whose disk can fail. */
-final class ControlledStore implements LedgerStore {
+final class ControlledStore implements EngineStore {
     /** The disk that this store and those opened after it are on. */
     static final class Disk implements MemoryFaults {
         private final Semaphore syncPermits = new Semaphore(Integer.MAX_VALUE);
@@ -45,7 +45,7 @@ final class ControlledStore implements LedgerStore {
         }
 
         /** Opens what a machine that lost its power would have left. */
-        LedgerStore reopen() {
+        EngineStore reopen() {
             requireRoom();
             return last.crash();
         }

@@ -71,7 +71,7 @@ final class EngineFixture implements AutoCloseable {
     /** Taps a like; it must be taken. */
     TestTap like(String post, String user) {
         TestTap tap = new TestTap();
-        Accepted accepted = engine.taps().submit(tap.like(post, user));
+        Accepted accepted = engine.submit(tap.like(post, user));
         if (accepted != Accepted.TAKEN) {
             throw new AssertionError(accepted + " " + engine.refusal());
         }

@@ -6,6 +6,7 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.engine.Mailbox.ShardInput;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
@@ -33,26 +34,26 @@ class MailboxTest {
     }
 
     @Test
-    void aTurnTakesPeersUpToABoundInBytesButAtLeastOne() {
+    void aStepTakesPeersUpToABoundInBytesButAtLeastOne() {
         mailbox.put(records(1_000));
         mailbox.put(records(30));
         mailbox.put(records(30));
         mailbox.put(records(50));
         assertThat(mailbox.recordBytes()).isEqualTo(1_110);
 
-        mailbox.drainFromPeers(letter -> taken.add(letter.input()), 10, 40);
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 40);
         assertThat(taken).hasSize(1);
-        mailbox.drainFromPeers(letter -> taken.add(letter.input()), 10, 40);
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 40);
         assertThat(taken).hasSize(3);
         assertThat(mailbox.recordBytes()).isEqualTo(50);
     }
 
     @Test
-    void aTurnTakesPeersUpToABoundInNumber() {
+    void aStepTakesPeersUpToABoundInNumber() {
         for (int i = 0; i < 5; i++) {
             mailbox.put(new ShardInput(0, new Input.PeerDown(PEER)));
         }
-        mailbox.drainFromPeers(letter -> taken.add(letter.input()), 3, 1_000);
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 3, 1_000);
 
         assertThat(taken).hasSize(3);
     }
@@ -61,7 +62,7 @@ class MailboxTest {
     void neitherKindHasToWaitForTheOther() {
         mailbox.put(records(1));
         offer();
-        mailbox.drainTaps(letter -> taken.add(letter.input()), 10);
+        mailbox.drainTaps(next -> taken.add(next.input()), 10);
 
         assertThat(taken).hasOnlyElementsOfType(Input.Tap.class).hasSize(1);
         assertThat(mailbox.isEmpty()).isFalse();
@@ -74,8 +75,8 @@ class MailboxTest {
         mailbox.put(records(1_000));
         mailbox.put(lane());
         assertThat(mailbox.recordBytes()).isEqualTo(2_000 + 2 * CountLaneSettings.ROW_BYTES);
-        mailbox.drainLane(letter -> taken.add(letter.input()), 10, 1_000);
-        mailbox.drainFromPeers(letter -> taken.add(letter.input()), 10, 1_000);
+        mailbox.drainCountLane(next -> taken.add(next.input()), 10, 1_000);
+        mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 1_000);
 
         assertThat(taken).hasSize(3);
         assertThat(taken.subList(0, 2))

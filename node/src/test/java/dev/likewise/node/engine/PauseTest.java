@@ -13,7 +13,7 @@ class PauseTest {
     private static TestTap like(EngineFixture node, String user, long arrivedAfter) {
         TestTap tap = new TestTap();
         tap.arrivedAfter = arrivedAfter;
-        node.engine.taps().submit(tap.like("p", user));
+        node.engine.submit(tap.like("p", user));
         return tap;
     }
 

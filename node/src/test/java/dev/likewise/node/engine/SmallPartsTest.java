@@ -2,6 +2,8 @@ package dev.likewise.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.engine.Engine.Refusals;
+import dev.likewise.node.engine.Writer.TickSchedule;
 import org.junit.jupiter.api.Test;
 
 class SmallPartsTest {
@@ -20,16 +22,16 @@ class SmallPartsTest {
     }
 
     @Test
-    void theGateTellsTheGravestReasonAndOpensWhenAllAreGone() {
-        TapGate gate = new TapGate();
-        assertThat(gate.refusal()).isEmpty();
-        gate.close(TapGate.Reason.JOINING, "joining");
-        gate.close(TapGate.Reason.STORE_FAILED, "no room");
-        assertThat(gate.refusal()).contains("no room");
-        gate.open(TapGate.Reason.STORE_FAILED);
-        assertThat(gate.refusal()).contains("joining");
-        gate.open(TapGate.Reason.JOINING);
-        assertThat(gate.refusal()).isEmpty();
+    void theGravestReasonIsToldAndTapsAreTakenWhenAllAreGone() {
+        Refusals refusals = new Refusals();
+        assertThat(refusals.forTaps()).isEmpty();
+        refusals.add(Refusals.Reason.JOINING, "joining");
+        refusals.add(Refusals.Reason.STORE_FAILED, "no room");
+        assertThat(refusals.forTaps()).contains("no room");
+        refusals.remove(Refusals.Reason.STORE_FAILED);
+        assertThat(refusals.forTaps()).contains("joining");
+        refusals.remove(Refusals.Reason.JOINING);
+        assertThat(refusals.forTaps()).isEmpty();
     }
 
     @Test

@@ -29,8 +29,7 @@ class StoreFailureTest {
             TestTap lost = node.like("p1", "lost");
 
             assertFails(lost, "cannot make writes durable");
-            assertThat(node.engine.taps().submit(new TestTap().like("p1", "later")))
-                    .isEqualTo(Accepted.NOT_WRITABLE);
+            assertThat(node.engine.submit(new TestTap().like("p1", "later"))).isEqualTo(Accepted.NOT_WRITABLE);
             assertThat(node.engine.refusal())
                     .hasValueSatisfying(why -> assertThat(why).contains("durable"));
             assertThat(node.engine.counters().tapsAnswered()).isEqualTo(5);

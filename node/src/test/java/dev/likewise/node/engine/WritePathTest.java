@@ -95,7 +95,7 @@ class WritePathTest {
             for (int i = 0; last == Accepted.TAKEN; i++) {
                 assertThat(i).as("taps taken").isLessThan(1_000);
                 TestTap tap = new TestTap();
-                last = node.engine.taps().submit(tap.like("p1", "u" + i));
+                last = node.engine.submit(tap.like("p1", "u" + i));
                 if (last == Accepted.TAKEN) {
                     taken.add(tap);
                 }
@@ -140,7 +140,7 @@ class WritePathTest {
             };
             for (int i = 0; i < 80; i++) {
                 TestTap tap = new TestTap(counting);
-                assertThat(node.engine.taps().submit(tap.like("p1", "u" + i))).isEqualTo(Accepted.TAKEN);
+                assertThat(node.engine.submit(tap.like("p1", "u" + i))).isEqualTo(Accepted.TAKEN);
                 taps.add(tap);
             }
             node.disk.letSyncsGo();
@@ -192,7 +192,7 @@ class WritePathTest {
         EngineFixture node = EngineFixture.running();
         List<TestTap> taps = node.likes("p1", 60);
         assertThat(node.engine.drain(10_000)).isTrue();
-        assertThat(node.engine.taps().submit(new TestTap().like("p1", "late"))).isEqualTo(Accepted.NOT_WRITABLE);
+        assertThat(node.engine.submit(new TestTap().like("p1", "late"))).isEqualTo(Accepted.NOT_WRITABLE);
         node.close();
 
         assertThat(taps).allMatch(tap -> tap.answer.isDone() && !tap.answer.isCompletedExceptionally());
@@ -213,8 +213,7 @@ class WritePathTest {
                     .withMessageContaining("invariant broken: poison");
             assertThat(node.engine.refusal())
                     .hasValueSatisfying(why -> assertThat(why).contains("invariant broken: poison"));
-            assertThat(node.engine.taps().submit(new TestTap().like("p2", "u1")))
-                    .isEqualTo(Accepted.NOT_WRITABLE);
+            assertThat(node.engine.submit(new TestTap().like("p2", "u1"))).isEqualTo(Accepted.NOT_WRITABLE);
             assertThat(node.engine.reads().columns(Subject.post("p1")).count()).isEqualTo(3);
         }
     }

@@ -2,6 +2,7 @@ package dev.likewise.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.store.Keys.Family;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

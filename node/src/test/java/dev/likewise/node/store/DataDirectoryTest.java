@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,6 +11,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.store.WritePath.StoreHealth;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;

@@ -50,10 +50,9 @@ class GoldenFormatTest {
             TIME.next(),
             Set.of(C, B));
 
-    private static final Receipt RECEIPT =
-            new Receipt("ü", ReceiptKey.of("k"), -2, new TapOutcome(TapOutcome.Kind.SUPERSEDED, true, new Stamp(TIME, B), 300));
-    private static final Receipt NOT_LIKED =
-            new Receipt("ü", ReceiptKey.of("k"), 1, TapOutcome.NOT_LIKED);
+    private static final Receipt RECEIPT = new Receipt(
+            "ü", ReceiptKey.of("k"), -2, new TapOutcome(TapOutcome.Kind.SUPERSEDED, true, new Stamp(TIME, B), 300));
+    private static final Receipt NOT_LIKED = new Receipt("ü", ReceiptKey.of("k"), 1, TapOutcome.NOT_LIKED);
 
     private final Map<String, byte[]> golden = golden();
 
@@ -120,13 +119,13 @@ class GoldenFormatTest {
         REGISTERS.keySet().stream()
                 .sorted()
                 .forEach(name -> forms.put(
-                        "edges " + name, RegisterCodec.write(out(), REGISTERS.get(name), GoldenFormatTest::numberOf)));
-        forms.put("columns", ColumnCodec.write(out(), new PnCounter(300, 2)));
+                        "edges " + name, Values.writeRegister(out(), REGISTERS.get(name), GoldenFormatTest::numberOf)));
+        forms.put("columns", Values.writeColumn(out(), new PnCounter(300, 2)));
         forms.put("receipts", receipt(RECEIPT));
         forms.put("receipts without a version", receipt(NOT_LIKED));
         forms.put("meta replica", out().text(A.toString()));
-        forms.put("meta shard 3", ShardStateCodec.write(out(), UNPROVEN_STATE, GoldenFormatTest::numberOf));
-        forms.put("meta shard 3 empty", ShardStateCodec.write(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
+        forms.put("meta shard 3", Values.writeShardState(out(), UNPROVEN_STATE, GoldenFormatTest::numberOf));
+        forms.put("meta shard 3 empty", Values.writeShardState(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
         forms.put("meta identity", out().raw(identity().toBytes()));
         Map<String, byte[]> bytes = new LinkedHashMap<>();
         forms.forEach((name, form) -> bytes.put(name, form.toBytes()));
@@ -135,12 +134,12 @@ class GoldenFormatTest {
 
     private static ByteWriter receipt(Receipt receipt) {
         ByteWriter out = out();
-        ReceiptCodec.write(out, receipt, GoldenFormatTest::numberOf);
+        Values.writeReceipt(out, receipt, GoldenFormatTest::numberOf);
         return out;
     }
 
     private static Receipt readReceipt(byte[] bytes) {
-        return ReceiptCodec.read(RECEIPT.user(), RECEIPT.key(), bytes, GoldenFormatTest::replicaOf);
+        return Values.readReceipt(RECEIPT.user(), RECEIPT.key(), bytes, GoldenFormatTest::replicaOf);
     }
 
     private static StoreIdentity identity() {
@@ -181,7 +180,7 @@ class GoldenFormatTest {
     @Test
     void registersInTheFileAreRead() {
         REGISTERS.forEach((name, stored) -> assertThat(
-                        RegisterCodec.read(golden.get("edges " + name), GoldenFormatTest::replicaOf))
+                        Values.readRegister(golden.get("edges " + name), GoldenFormatTest::replicaOf))
                 .isEqualTo(stored));
     }
 
@@ -192,14 +191,14 @@ class GoldenFormatTest {
         assertThat(Keys.lastNumber(golden.get("key columns"))).isEqualTo(2);
         assertThat(Keys.lastNumber(golden.get("key meta replica"))).isEqualTo(258);
         assertThat(Keys.logSeq(golden.get("key log"))).isEqualTo(300);
-        assertThat(ColumnCodec.read(golden.get("columns"))).isEqualTo(new PnCounter(300, 2));
-        assertThat(ShardStateCodec.read(golden.get("meta shard"), GoldenFormatTest::replicaOf))
+        assertThat(Values.readColumn(golden.get("columns"))).isEqualTo(new PnCounter(300, 2));
+        assertThat(Values.readShardState(golden.get("meta shard"), GoldenFormatTest::replicaOf))
                 .isEqualTo(STATE);
-        assertThat(ShardStateCodec.read(golden.get("meta shard empty"), GoldenFormatTest::replicaOf))
+        assertThat(Values.readShardState(golden.get("meta shard empty"), GoldenFormatTest::replicaOf))
                 .isEqualTo(ShardState.EMPTY);
-        assertThat(ShardStateCodec.read(golden.get("meta shard 2"), GoldenFormatTest::replicaOf))
+        assertThat(Values.readShardState(golden.get("meta shard 2"), GoldenFormatTest::replicaOf))
                 .isEqualTo(LATER_STATE);
-        assertThat(ShardStateCodec.read(golden.get("meta shard 3"), GoldenFormatTest::replicaOf))
+        assertThat(Values.readShardState(golden.get("meta shard 3"), GoldenFormatTest::replicaOf))
                 .isEqualTo(UNPROVEN_STATE);
         assertThat(readReceipt(golden.get("receipts"))).isEqualTo(RECEIPT);
         assertThat(readReceipt(golden.get("receipts without a version"))).isEqualTo(NOT_LIKED);
@@ -211,11 +210,11 @@ class GoldenFormatTest {
         REGISTERS
                 .keySet()
                 .forEach(name -> refuses(
-                        golden.get("edges " + name), bytes -> RegisterCodec.read(bytes, GoldenFormatTest::replicaOf)));
-        refuses(golden.get("columns"), ColumnCodec::read);
-        refuses(golden.get("meta shard"), bytes -> ShardStateCodec.read(bytes, GoldenFormatTest::replicaOf));
-        refuses(golden.get("meta shard 2"), bytes -> ShardStateCodec.read(bytes, GoldenFormatTest::replicaOf));
-        refuses(golden.get("meta shard 3"), bytes -> ShardStateCodec.read(bytes, GoldenFormatTest::replicaOf));
+                        golden.get("edges " + name), bytes -> Values.readRegister(bytes, GoldenFormatTest::replicaOf)));
+        refuses(golden.get("columns"), Values::readColumn);
+        refuses(golden.get("meta shard"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
+        refuses(golden.get("meta shard 2"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
+        refuses(golden.get("meta shard 3"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
         refuses(golden.get("receipts"), GoldenFormatTest::readReceipt);
         refuses(golden.get("meta identity"), StoreIdentity::of);
     }

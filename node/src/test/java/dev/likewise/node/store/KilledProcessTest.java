@@ -59,7 +59,10 @@ class KilledProcessTest {
                     .record(A, 100);
             CommitDraft second = CommitDraft.of(store, 1).record(A, 2_000);
             Receipt receipt = new Receipt(
-                    "user-" + n, ReceiptKey.of("key"), n, new TapOutcome(TapOutcome.Kind.CHANGED, true, new Stamp(TIME, A), n));
+                    "user-" + n,
+                    ReceiptKey.of("key"),
+                    n,
+                    new TapOutcome(TapOutcome.Kind.CHANGED, true, new Stamp(TIME, A), n));
             store.commit(List.of(first.build(), second.build()), List.of(receipt), n * RECEIPTS_EVERY_MILLIS);
         }
     }

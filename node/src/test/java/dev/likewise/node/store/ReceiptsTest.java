@@ -50,7 +50,8 @@ class ReceiptsTest {
 
     private static Receipt receipt(String user, String key, TapOutcome.Kind kind) {
         Stamp version = kind == TapOutcome.Kind.NOT_LIKED ? Stamp.NEVER : VERSION;
-        return new Receipt(user, ReceiptKey.of(key), -7, new TapOutcome(kind, kind == TapOutcome.Kind.CHANGED, version, 300));
+        return new Receipt(
+                user, ReceiptKey.of(key), -7, new TapOutcome(kind, kind == TapOutcome.Kind.CHANGED, version, 300));
     }
 
     private void keep(Receipt receipt, long wallMillis) {

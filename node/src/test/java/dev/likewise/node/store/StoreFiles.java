@@ -3,6 +3,7 @@ package dev.likewise.node.store;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.store.Keys.Family;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.NavigableMap;

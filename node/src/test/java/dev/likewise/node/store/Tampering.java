@@ -6,6 +6,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.MemberRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.store.WritePath.StoreHealth;
+import dev.likewise.node.store.WritePath.Wal;
 import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

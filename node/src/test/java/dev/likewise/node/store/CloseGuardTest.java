@@ -3,6 +3,7 @@ package dev.likewise.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.store.Database.CloseGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -16,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class GateTest {
+class CloseGuardTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Gate gate = new Gate();
+    private final CloseGuard guard = new CloseGuard();
 
     @AfterEach
     void stopThreads() {
@@ -27,31 +28,31 @@ class GateTest {
 
     @Test
     void shutGateLetsNobodyIn() {
-        assertThat(gate.shut()).isTrue();
-        assertThatThrownBy(gate::enter)
+        assertThat(guard.shut()).isTrue();
+        assertThatThrownBy(guard::enter)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("the store is closed");
-        assertThatThrownBy(gate::check).isInstanceOf(IllegalStateException.class);
-        assertThat(gate.shut()).isFalse();
+        assertThatThrownBy(guard::check).isInstanceOf(IllegalStateException.class);
+        assertThat(guard.shut()).isFalse();
     }
 
     @Test
     void shuttingWaitsForThoseInside() throws Exception {
-        gate.enter();
-        gate.enter();
-        Future<Boolean> shut = threads.submit(gate::shut);
+        guard.enter();
+        guard.enter();
+        Future<Boolean> shut = threads.submit(guard::shut);
         while (isOpen()) {
             Thread.onSpinWait();
         }
-        gate.leave();
+        guard.leave();
         assertThat(shut.isDone()).isFalse();
-        gate.leave();
+        guard.leave();
         assertThat(shut.get()).isTrue();
     }
 
     private boolean isOpen() {
         try {
-            gate.check();
+            guard.check();
             return true;
         } catch (IllegalStateException e) {
             return false;
@@ -60,12 +61,12 @@ class GateTest {
 
     @Test
     void onlyOneOfManyShutsIt() throws Exception {
-        gate.enter();
+        guard.enter();
         List<Future<Boolean>> shuts = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            shuts.add(threads.submit(gate::shut));
+            shuts.add(threads.submit(guard::shut));
         }
-        gate.leave();
+        guard.leave();
         int first = 0;
         for (Future<Boolean> shut : shuts) {
             first += shut.get() ? 1 : 0;
@@ -76,7 +77,7 @@ class GateTest {
     @Test
     void nobodyIsInsideOnceItIsShut() throws InterruptedException, ExecutionException {
         for (int round = 0; round < 200; round++) {
-            Gate contested = new Gate();
+            CloseGuard contested = new CloseGuard();
             AtomicBoolean freed = new AtomicBoolean();
             CountDownLatch begun = new CountDownLatch(3);
             List<Future<Boolean>> visitors = new ArrayList<>();
@@ -92,16 +93,16 @@ class GateTest {
         }
     }
 
-    private static boolean visitUntilShut(Gate gate, AtomicBoolean freed, CountDownLatch begun) {
+    private static boolean visitUntilShut(CloseGuard guard, AtomicBoolean freed, CountDownLatch begun) {
         boolean metFreed = false;
         for (int i = 0; ; i++) {
             try {
-                gate.enter();
+                guard.enter();
             } catch (IllegalStateException closed) {
                 return metFreed;
             }
             metFreed |= freed.get();
-            gate.leave();
+            guard.leave();
             if (i == 0) {
                 begun.countDown();
             }

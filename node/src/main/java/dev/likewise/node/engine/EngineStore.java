@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A store that also keeps receipts and can recover from failures. Receipts belong to this node alone: replicas neither read nor
- * send them.
+ * A store that also keeps receipts and can recover from failures. Receipts belong to this node alone: replicas neither
+ * read nor send them.
  */
-public interface LedgerStore extends NodeStore {
+public interface EngineStore extends NodeStore {
     /**
      * Like {@link #commit(List)}, with receipts in the same atomic write; either list may be empty.
      *
@@ -28,8 +28,8 @@ public interface LedgerStore extends NodeStore {
     boolean needsReopen();
 
     /**
-     * Tests whether this store could be opened again if it were closed now. It stays open, because a closed store serves no
-     * reads. Blocks.
+     * Tests whether this store could be opened again if it were closed now. It stays open, because a closed store
+     * serves no reads. Blocks.
      *
      * @throws StoreException if opening would probably fail
      */

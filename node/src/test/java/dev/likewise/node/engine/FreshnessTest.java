@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class FreshnessGaugeTest {
+class FreshnessTest {
     private static final ReplicaId SELF = ReplicaId.parse("eu/eu-1/a");
     private static final ReplicaId US = ReplicaId.parse("us/us-1/a");
     private static final ReplicaId US2 = ReplicaId.parse("us/us-2/a");
@@ -74,7 +74,7 @@ class FreshnessGaugeTest {
         views.publish(view(1, ago(10), Map.of()));
         MemberTable members = MemberTable.EMPTY.with(US, Member.UNKNOWN.asRetired());
 
-        assertThat(gauge(members).freshness().asOf()).isEqualTo(instant(ago(10)));
+        assertThat(views.freshness(SELF, members, clock).asOf()).isEqualTo(instant(ago(10)));
     }
 
     private Freshness freshness(ReplicaId... others) {
@@ -82,11 +82,7 @@ class FreshnessGaugeTest {
         for (ReplicaId other : others) {
             members = members.with(other, Member.UNKNOWN);
         }
-        return gauge(members).freshness();
-    }
-
-    private FreshnessGauge gauge(MemberTable members) {
-        return new FreshnessGauge(SELF, clock, new MemberBook(members), views);
+        return views.freshness(SELF, members, clock);
     }
 
     private HybridTimestamp ago(long millis) {

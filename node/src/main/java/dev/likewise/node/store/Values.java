@@ -1,0 +1,242 @@
+package dev.likewise.node.store;
+
+import dev.likewise.crdt.Credits;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.TapOutcome;
+import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
+
+/**
+ * The values of rows as bytes. With {@link Keys}, this is the format on disk. Values name replicas by their numbers in
+ * the {@link ReplicaTable}. Reading damaged bytes throws an {@link IllegalArgumentException}.
+ */
+final class Values {
+    private static final int PRESENT = 1;
+    private static final int EXPLICIT_CREDITS = 2;
+    private static final int SINCE = 4;
+    private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE;
+
+    private static final int STATE_VERSION = 3;
+
+    /** The first version of a shard's state with the shared length and fork tips. */
+    private static final int WITH_FORKS = 2;
+
+    /** The first version of a shard's state with unproven positions. */
+    private static final int WITH_UNPROVEN = 3;
+
+    private static final int RECEIPT_VERSION = 1;
+    /** The index of a kind is its number on disk. */
+    private static final List<TapOutcome.Kind> KINDS = List.of(
+            TapOutcome.Kind.CHANGED, TapOutcome.Kind.UNCHANGED, TapOutcome.Kind.SUPERSEDED, TapOutcome.Kind.NOT_LIKED);
+
+    private static final int LIKED = 1;
+    private static final int HAS_VERSION = 2;
+
+    private Values() {}
+
+    /**
+     * Writes a register other than {@link StoredRegister#NONE}: time (8 bytes), the writer's number (varint), flags (1
+     * byte). Three optional parts follow:
+     *
+     * <ul>
+     *   <li>{@code since} (8 bytes), if it differs from the time.
+     *   <li>The credits: a count, then number and zigzag amount of each. The usual credits are left out: none for an
+     *       absent register, the writer's +1 for a present one.
+     *   <li>For a tombstone, the seq of its record (varint).
+     * </ul>
+     */
+    static ByteWriter writeRegister(ByteWriter out, StoredRegister stored, ToIntFunction<ReplicaId> numbers) {
+        Register register = stored.register();
+        Stamp stamp = register.stamp();
+        boolean plain = register.present()
+                ? register.credits().isOnly(stamp.replica())
+                : register.credits().isEmpty();
+        out.u64(stamp.time().packed()).varint(numbers.applyAsInt(stamp.replica()));
+        boolean repeated = !register.since().equals(stamp.time());
+        out.u8((register.present() ? PRESENT : 0) | (plain ? 0 : EXPLICIT_CREDITS) | (repeated ? SINCE : 0));
+        if (repeated) {
+            out.u64(register.since().packed());
+        }
+        if (!plain) {
+            out.varint(register.credits().size());
+            register.credits()
+                    .forEach((replica, amount) ->
+                            out.varint(numbers.applyAsInt(replica)).zigzag(amount));
+        }
+        return register.present() ? out : out.varint(stored.tombstoneSeq());
+    }
+
+    static StoredRegister readRegister(byte[] value, IntFunction<ReplicaId> replicas) {
+        ByteReader in = new ByteReader(value);
+        HybridTimestamp time = new HybridTimestamp(in.u64());
+        ReplicaId writer = replicas.apply(in.smallVarint());
+        int flags = in.u8();
+        if ((flags & ~REGISTER_FLAGS) != 0) {
+            throw new IllegalArgumentException("flags " + flags + " (expected: 0 to " + REGISTER_FLAGS + ")");
+        }
+        HybridTimestamp since = (flags & SINCE) != 0 ? new HybridTimestamp(in.u64()) : time;
+        boolean present = (flags & PRESENT) != 0;
+        Credits credits = (flags & EXPLICIT_CREDITS) != 0 ? readCredits(in, replicas) : plain(present, writer);
+        long seq = present ? 0 : in.varint();
+        in.end();
+        return new StoredRegister(new Register(new Stamp(time, writer), present, credits, since), seq);
+    }
+
+    private static Credits plain(boolean present, ReplicaId writer) {
+        return present ? Credits.of(writer, 1) : Credits.NONE;
+    }
+
+    private static Credits readCredits(ByteReader in, IntFunction<ReplicaId> replicas) {
+        Credits credits = Credits.NONE;
+        for (int n = in.count(); n > 0; n--) {
+            ReplicaId replica = replicas.apply(in.smallVarint());
+            credits = credits.plus(replica, Math.toIntExact(in.zigzag()));
+        }
+        return credits;
+    }
+
+    /** Writes a column: P and N, a varint each. */
+    static ByteWriter writeColumn(ByteWriter out, PnCounter column) {
+        return out.varint(column.positive()).varint(column.negative());
+    }
+
+    static PnCounter readColumn(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        PnCounter column = new PnCounter(in.varint(), in.varint());
+        in.end();
+        return column;
+    }
+
+    /**
+     * Writes a shard's state: version (1 byte), the applied and purged vectors, horizon and clock (8 bytes each), the
+     * derived replicas (count and numbers). Version 2 adds the shared length of the own log (varint) and the tips of
+     * forked logs. Version 3 adds unproven positions, in the form of tips.
+     *
+     * <p>A vector is a count, then number, seq (varints) and chain (8 bytes) of each origin. Tips are a count of
+     * origins; each origin has its number, a count, and seq and chain of each tip.
+     */
+    static ByteWriter writeShardState(ByteWriter out, ShardState state, ToIntFunction<ReplicaId> numbers) {
+        out.u8(STATE_VERSION);
+        writeVector(out, state.applied(), numbers);
+        writeVector(out, state.purged(), numbers);
+        out.u64(state.horizon().packed()).u64(state.clock().packed());
+        out.varint(state.derived().size());
+        state.derived().forEach(replica -> out.varint(numbers.applyAsInt(replica)));
+        out.varint(state.shared());
+        writeTips(out, state.forks(), numbers);
+        writeTips(out, state.unproven(), numbers);
+        return out;
+    }
+
+    private static void writeVector(ByteWriter out, VersionVector vector, ToIntFunction<ReplicaId> numbers) {
+        out.varint(vector.asMap().size());
+        vector.asMap()
+                .forEach((origin, position) -> out.varint(numbers.applyAsInt(origin))
+                        .varint(position.seq())
+                        .u64(position.chain()));
+    }
+
+    private static void writeTips(ByteWriter out, ForkTips forks, ToIntFunction<ReplicaId> numbers) {
+        out.varint(forks.origins().size());
+        for (ReplicaId origin : forks.origins()) {
+            out.varint(numbers.applyAsInt(origin)).varint(forks.of(origin).size());
+            forks.of(origin).forEach(tip -> out.varint(tip.seq()).u64(tip.chain()));
+        }
+    }
+
+    private static ForkTips readTips(ByteReader in, IntFunction<ReplicaId> replicas) {
+        ForkTips forks = ForkTips.NONE;
+        for (int origins = in.count(); origins > 0; origins--) {
+            ReplicaId origin = replicas.apply(in.smallVarint());
+            for (int tips = in.count(); tips > 0; tips--) {
+                forks = forks.with(origin, new LogPosition(in.varint(), in.u64()));
+            }
+        }
+        return forks;
+    }
+
+    static ShardState readShardState(byte[] value, IntFunction<ReplicaId> replicas) {
+        ByteReader in = new ByteReader(value);
+        int version = in.u8();
+        if (version < 1 || version > STATE_VERSION) {
+            throw new IllegalArgumentException("version " + version + " (expected: " + STATE_VERSION + ")");
+        }
+        VersionVector applied = readVector(in, replicas);
+        VersionVector purged = readVector(in, replicas);
+        HybridTimestamp horizon = new HybridTimestamp(in.u64());
+        HybridTimestamp clock = new HybridTimestamp(in.u64());
+        Set<ReplicaId> derived = new TreeSet<>();
+        for (int n = in.count(); n > 0; n--) {
+            derived.add(replicas.apply(in.smallVarint()));
+        }
+        long shared = version < WITH_FORKS ? 0 : in.varint();
+        ForkTips forks = version < WITH_FORKS ? ForkTips.NONE : readTips(in, replicas);
+        ForkTips unproven = version < WITH_UNPROVEN ? ForkTips.NONE : readTips(in, replicas);
+        in.end();
+        return new ShardState(applied, purged, horizon, clock, derived, shared, forks, unproven);
+    }
+
+    private static VersionVector readVector(ByteReader in, IntFunction<ReplicaId> replicas) {
+        Map<ReplicaId, LogPosition> positions = new TreeMap<>();
+        for (int n = in.count(); n > 0; n--) {
+            ReplicaId origin = replicas.apply(in.smallVarint());
+            positions.put(origin, new LogPosition(in.varint(), in.u64()));
+        }
+        return VersionVector.of(positions);
+    }
+
+    /**
+     * Writes a receipt: version (1 byte), the request's fingerprint (8 bytes), kind and flags (1 byte each), the count
+     * (zigzag). If there was a register, its time (8 bytes) and its writer's number (varint) follow.
+     */
+    static void writeReceipt(ByteWriter out, Receipt receipt, ToIntFunction<ReplicaId> numbers) {
+        TapOutcome outcome = receipt.outcome();
+        boolean hasVersion = !outcome.version().equals(Stamp.NEVER);
+        out.u8(RECEIPT_VERSION).u64(receipt.fingerprint()).u8(KINDS.indexOf(outcome.kind()));
+        out.u8((outcome.liked() ? LIKED : 0) | (hasVersion ? HAS_VERSION : 0)).zigzag(outcome.count());
+        if (hasVersion) {
+            Stamp stamp = outcome.version();
+            out.u64(stamp.time().packed()).varint(numbers.applyAsInt(stamp.replica()));
+        }
+    }
+
+    static Receipt readReceipt(String user, ReceiptKey key, byte[] value, IntFunction<ReplicaId> replicas) {
+        ByteReader in = new ByteReader(value);
+        int version = in.u8();
+        if (version != RECEIPT_VERSION) {
+            throw new IllegalArgumentException("version " + version + " (expected: " + RECEIPT_VERSION + ")");
+        }
+        long fingerprint = in.u64();
+        TapOutcome.Kind kind = kind(in.u8());
+        int flags = in.u8();
+        long count = in.zigzag();
+        Stamp stamp = (flags & HAS_VERSION) == 0
+                ? Stamp.NEVER
+                : new Stamp(new HybridTimestamp(in.u64()), replicas.apply(in.smallVarint()));
+        in.end();
+        return new Receipt(user, key, fingerprint, new TapOutcome(kind, (flags & LIKED) != 0, stamp, count));
+    }
+
+    private static TapOutcome.Kind kind(int number) {
+        if (number >= KINDS.size()) {
+            throw new IllegalArgumentException("kind " + number + " (expected: 0 to " + (KINDS.size() - 1) + ")");
+        }
+        return KINDS.get(number);
+    }
+}

@@ -1,22 +1,23 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.config.EditDistance;
+import dev.likewise.node.disk.DiskException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
-import picocli.CommandLine;
 
 /** Turns an error into one sentence on standard error and an exit code. */
 public final class ErrorReport {
@@ -51,6 +52,11 @@ public final class ErrorReport {
             say(failure.getMessage());
             trace(e, debug);
             return failure.exitCode();
+        }
+        if (e instanceof DiskException disk) {
+            say(disk.getMessage());
+            trace(e, debug);
+            return disk.isDiskFailure() ? ExitCode.BUG : ExitCode.USAGE;
         }
         say("a bug: " + e + "; please report it" + (debug ? "" : ", with what --debug adds to this command"));
         trace(e, debug);

@@ -2,21 +2,20 @@ package dev.likewise.cli;
 
 import dev.likewise.cli.command.AuditCommand;
 import dev.likewise.cli.command.BackupCommand;
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
 import dev.likewise.cli.command.EventsCommand;
 import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.LikedCommand;
-import dev.likewise.cli.command.ListCommand;
-import dev.likewise.cli.command.TapCommand;
 import dev.likewise.cli.command.LinkCommand;
+import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
-import dev.likewise.cli.command.OutputOptions;
 import dev.likewise.cli.command.PeersCommand;
-import dev.likewise.cli.command.ReplayCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.StatusCommand;
+import dev.likewise.cli.command.TapCommand;
 import dev.likewise.cli.command.TopCommand;
 import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
@@ -27,13 +26,15 @@ import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
 import dev.likewise.cli.local.SalvageCommand;
 import dev.likewise.cli.local.TokenCommand;
+import dev.likewise.cli.replay.ReplayCommand;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -56,15 +57,12 @@ import picocli.CommandLine.Spec;
             "  likewise like p1 --user u1",
             "  likewise vector p1 --url http://127.0.0.1:8080 --url http://127.0.0.1:8081"
         })
-final class Likewise implements Runnable {
+final class Likewise extends BaseCommand {
     /** A system property that the launcher sets. */
     static final String LAUNCHED = "likewise.launcher";
 
     @Spec
     CommandSpec spec;
-
-    @Mixin
-    OutputOptions outputOptions;
 
     @Option(
             names = {"-V", "--version"},
@@ -72,11 +70,13 @@ final class Likewise implements Runnable {
             description = "Which version this is.")
     boolean version;
 
-    private Likewise() {}
+    private Likewise(Shell shell) {
+        super(shell);
+    }
 
     /** The whole command line, ready to be executed once. */
     static CommandLine commandLine(Shell shell) {
-        CommandLine line = new CommandLine(new Likewise())
+        CommandLine line = new CommandLine(new Likewise(shell))
                 .addSubcommand(new NodeCommand(shell))
                 .addSubcommand(new DevCommand(shell))
                 .addSubcommand(new DemoCommand(shell))
@@ -114,6 +114,7 @@ final class Likewise implements Runnable {
         boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
         return line.setOut(shell.out())
                 .setErr(shell.err())
+                .registerConverter(Duration.class, text -> duration(text, "s"))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         colour ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
                 .setUsageHelpWidth(100)
@@ -123,7 +124,7 @@ final class Likewise implements Runnable {
     }
 
     @Override
-    public void run() {
+    protected int run(Output output) {
         throw new ParameterException(spec.commandLine(), "no command given");
     }
 
@@ -144,7 +145,8 @@ final class Likewise implements Runnable {
      */
     private record OtherJar(String name) implements Callable<Integer> {
         static CommandLine command(String name, String description) {
-            CommandSpec spec = CommandSpec.wrapWithoutInspection(new OtherJar(name)).name(name);
+            CommandSpec spec =
+                    CommandSpec.wrapWithoutInspection(new OtherJar(name)).name(name);
             spec.usageMessage().description(description);
             spec.parser().stopAtUnmatched(true).unmatchedArgumentsAllowed(true);
             return new CommandLine(spec);

@@ -53,7 +53,7 @@ public final class Main {
         while (!rest.isEmpty()) {
             String first = rest.get(0);
             String name = first.replaceFirst("=.*", "");
-            boolean alone = GLOBAL_FLAGS.contains(first) || GLOBALS_WITH_VALUE.contains(name) && !first.equals(name);
+            boolean alone = GLOBAL_FLAGS.contains(first) || (GLOBALS_WITH_VALUE.contains(name) && !first.equals(name));
             if (!alone && (!GLOBALS_WITH_VALUE.contains(name) || rest.size() == 1)) {
                 break;
             }

@@ -1,9 +1,9 @@
 package dev.likewise.cli;
 
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Shell.Prompt;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.node.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ public final class CommandRun {
     private final int exitCode;
 
     private CommandRun(Map<String, String> environment, boolean terminal, Time time, String... arguments) {
-        this(environment, terminal, time, Prompt.NOBODY, arguments);
+        this(environment, terminal, time, Prompt.NONE, arguments);
     }
 
     private CommandRun(

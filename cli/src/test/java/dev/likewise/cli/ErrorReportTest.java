@@ -1,8 +1,9 @@
 package dev.likewise.cli;
 
+import dev.likewise.cli.shell.Output;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.cli.command.OutputOptions;
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
@@ -56,24 +57,23 @@ class ErrorReportTest {
                 false,
                 new SkippingTime(),
                 new TestStop());
-        return new CommandLine(new Thrower(thrown))
+        return new CommandLine(new Thrower(shell, thrown))
                 .setExecutionExceptionHandler(new ErrorReport(shell)::failed)
                 .execute(arguments);
     }
 
     @Command(name = "thrower")
-    static final class Thrower implements Runnable {
+    static final class Thrower extends BaseCommand {
         private final RuntimeException thrown;
 
-        @Mixin
-        OutputOptions options = new OutputOptions();
+        
 
-        Thrower(RuntimeException thrown) {
+        Thrower(Shell shell, RuntimeException thrown) { super(shell);
             this.thrown = thrown;
         }
 
         @Override
-        public void run() {
+        protected int run(Output output) {
             throw thrown;
         }
     }

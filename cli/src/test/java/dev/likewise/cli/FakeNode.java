@@ -193,8 +193,8 @@ public final class FakeNode implements AutoCloseable {
 
     private Map<String, Map<String, Object>> counts(Request request) {
         Map<String, Map<String, Object>> counts = new LinkedHashMap<>();
-        for (String post : JsonObject.read(request.body().getBytes(StandardCharsets.UTF_8))
-                .texts("posts")) {
+        for (String post :
+                JsonObject.read(request.body().getBytes(StandardCharsets.UTF_8)).texts("posts")) {
             Map<String, Object> counted = new LinkedHashMap<>(likes.counted(post));
             if (user(request) != null) {
                 counted.put("liked", likes.isLiked(user(request), post));

@@ -3,8 +3,8 @@ package dev.likewise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.cli.shell.Shell.ResultWriter;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Shell.ResultWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

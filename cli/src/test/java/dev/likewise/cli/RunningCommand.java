@@ -1,8 +1,8 @@
 package dev.likewise.cli;
 
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.node.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

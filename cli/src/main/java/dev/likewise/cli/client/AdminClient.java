@@ -1,18 +1,18 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.http.HttpCall;
-import dev.likewise.cli.http.Trust;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.HotPost;
+import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
+import dev.likewise.node.api.NodeView.Digests;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonText;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +74,8 @@ public final class AdminClient implements AutoCloseable {
     /** The node's metrics; empty if it has none. */
     public Optional<Metrics> metrics() {
         try {
-            return Optional.of(caller.sendForText(get("metrics"), Metrics::of));
+            return Optional.of(caller.sendForText(
+                    get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
         } catch (Refused e) {
             if (e.status() == NOT_FOUND) {
                 return Optional.empty();
@@ -88,10 +89,8 @@ public final class AdminClient implements AutoCloseable {
      *
      * @param n how many, from 1 to {@link HotPosts#POSTS_MAX}
      */
-    public Answer<List<HotPost>> top(int n) {
-        return caller.send(
-                get("v1", "admin", "top").withQuery("n", Integer.toString(n)),
-                json -> json.list("posts", HotPost.class));
+    public Answer<Top> top(int n) {
+        return caller.send(get("v1", "admin", "top").withQuery("n", Integer.toString(n)), Top.class);
     }
 
     /** A setting of the node as text; empty if it has no value or the node does not know it. */
@@ -103,8 +102,18 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Digests of all shards. The node reads its whole store for this. */
-    public Answer<List<ShardDigest>> digests() {
-        return caller.send(get("v1", "admin", "state"), json -> json.list("shards", ShardDigest.class));
+    public Answer<Digests> digests() {
+        return caller.send(get("v1", "admin", "state"), json -> {
+            Digests digests = json.as(Digests.class);
+            // Missing texts are read as empty, and empty digests would compare as equal.
+            if (digests.replica().isEmpty()
+                    || digests.shards().stream()
+                            .anyMatch(shard ->
+                                    shard.edges().isEmpty() || shard.columns().isEmpty())) {
+                throw new JsonException("the replica or a digest is missing");
+            }
+            return digests;
+        });
     }
 
     /** Begins an audit of some posts, or of everything if there are none. */

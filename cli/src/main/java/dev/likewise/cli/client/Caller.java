@@ -1,9 +1,5 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.http.HttpAnswer;
-import dev.likewise.cli.http.HttpCall;
-import dev.likewise.cli.http.HttpPool;
-import dev.likewise.cli.http.Trust;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import java.io.IOException;

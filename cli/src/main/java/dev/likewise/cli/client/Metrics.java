@@ -1,8 +1,6 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.http.HttpAnswer;
 import dev.likewise.node.json.JsonException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -23,10 +21,6 @@ public final class Metrics {
 
     private Metrics(List<Sample> samples) {
         this.samples = samples;
-    }
-
-    static Metrics of(HttpAnswer answer) {
-        return of(new String(answer.body(), StandardCharsets.UTF_8));
     }
 
     /** @throws JsonException if the text has another format */

@@ -6,11 +6,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
 /** Several nodes as one. Calls go to the nearest node that answers, and to the next one if that node is away or overloaded. */
-public final class Nearest implements AutoCloseable {
+public final class Nearest {
     private final List<NodeClient> nodes;
     private List<NodeClient> byDistance;
 
-    /** @param nodes at least one; closed with this */
+    /** @param nodes at least one */
     public Nearest(List<NodeClient> nodes) {
         this.nodes = List.copyOf(nodes);
     }
@@ -84,10 +84,5 @@ public final class Nearest implements AutoCloseable {
             nodes.stream().filter(node -> !result.contains(node)).forEach(result::add);
             return result;
         }
-    }
-
-    @Override
-    public void close() {
-        nodes.forEach(NodeClient::close);
     }
 }

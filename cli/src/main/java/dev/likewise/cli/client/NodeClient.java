@@ -1,19 +1,20 @@
 package dev.likewise.cli.client;
 
 import dev.likewise.cli.client.Counts.Counted;
-import dev.likewise.cli.http.HttpAnswer;
-import dev.likewise.cli.http.HttpCall;
-import dev.likewise.cli.http.Trust;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +45,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** Returns if the node answers. */
     public void ping() {
-        caller.send(Who.NOBODY.call("GET", "v1", "ping"));
+        caller.send(Who.ANONYMOUS.call("GET", "v1", "ping"));
     }
 
     /**
@@ -170,7 +171,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** The regions that the node knows, with the URLs of their nodes. */
     public Answer<Map<String, List<String>>> regions() {
-        return caller.send(Who.NOBODY.call("GET", "v1", "regions"), json -> {
+        return caller.send(Who.ANONYMOUS.call("GET", "v1", "regions"), json -> {
             Map<String, List<String>> regions = new LinkedHashMap<>();
             json.list("regions").forEach(region -> regions.put(region.text("region"), region.texts("http")));
             return regions;
@@ -180,7 +181,7 @@ public final class NodeClient implements AutoCloseable {
     /** The members that the node waits for and has never heard from. */
     public List<String> unheard() {
         return caller.send(
-                        Who.NOBODY.call("GET", "v1", "regions"),
+                        Who.ANONYMOUS.call("GET", "v1", "regions"),
                         json -> json.list("regions").stream()
                                 .flatMap(region -> region.texts("unheard").stream())
                                 .toList())
@@ -190,5 +191,62 @@ public final class NodeClient implements AutoCloseable {
     @Override
     public void close() {
         caller.close();
+    }
+
+    /**
+     * The result of a like or unlike.
+     *
+     * @param liked whether the user likes the post now
+     * @param changed whether this tap changed it
+     * @param superseded whether a newer tap stands instead
+     * @param version of the tap
+     */
+    public record TapAnswer(boolean liked, boolean changed, boolean superseded, Counted counted, String version) {
+        static TapAnswer of(JsonObject json) {
+            return new TapAnswer(
+                    json.flag("liked"),
+                    json.flag("changed"),
+                    json.optionalFlag("superseded"),
+                    Counted.of(json),
+                    json.text("version"));
+        }
+    }
+
+    /**
+     * The register of one like on one node.
+     *
+     * @param present whether the user likes the post
+     * @param stamp of the last tap; empty if there never was one
+     * @param at time of the last tap, in RFC 3339; empty without a stamp
+     * @param credits what each replica has counted for this like; without zeros
+     */
+    public record Edge(boolean present, Optional<Stamp> stamp, String at, SortedMap<String, Long> credits) {
+        /** The larger stamp wins; no stamp is the smallest. */
+        public static final Comparator<Edge> BY_STAMP = Comparator.comparing(
+                edge -> edge.stamp().orElse(null), Comparator.nullsFirst(Comparator.naturalOrder()));
+
+        static Edge of(JsonObject json) {
+            SortedMap<String, Long> credits = new TreeMap<>();
+            JsonObject given = json.object("credits");
+            given.members().keySet().forEach(replica -> credits.put(replica, given.number(replica)));
+            return new Edge(
+                    json.flag("present"),
+                    json.optionalText("version").map(Edge::stamp),
+                    json.optionalText("at").orElse(""),
+                    credits);
+        }
+
+        private static Stamp stamp(String version) {
+            try {
+                return Stamp.parse(version);
+            } catch (IllegalArgumentException e) {
+                throw new JsonException(e.getMessage());
+            }
+        }
+
+        /** Whether both registers are equal: a merge keeps or replaces a register as a whole. */
+        public boolean isSameAs(Edge other) {
+            return present == other.present && stamp.equals(other.stamp) && credits.equals(other.credits);
+        }
     }
 }

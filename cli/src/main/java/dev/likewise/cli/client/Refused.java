@@ -1,11 +1,10 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.http.HttpAnswer;
-import dev.likewise.node.json.JsonException;
-import dev.likewise.node.json.JsonObject;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonObject;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,12 +43,7 @@ public final class Refused extends Failure {
         return status;
     }
 
-    /** Whether the same call may succeed a little later, as while a node restarts. */
-    public static boolean mayPass(Failure failure) {
-        return failure instanceof Refused refused ? refused.isTemporary() : failure instanceof Unreachable;
-    }
-
-    /** Whether the same call may succeed later, or at another node. */
+    @Override
     public boolean isTemporary() {
         return status >= 500 || status == 429 || status == 408;
     }

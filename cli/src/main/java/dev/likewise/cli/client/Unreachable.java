@@ -4,8 +4,10 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** No Likewise node answered at a URL. */
@@ -59,6 +61,23 @@ public final class Unreachable extends Failure {
                 cause);
     }
 
+    /** Calls every node. Throws one failure that names all nodes that were not reached. */
+    public static <N, T> List<T> callAll(List<N> nodes, Function<N, T> call) {
+        List<T> answers = new ArrayList<>();
+        List<Unreachable> unreachable = new ArrayList<>();
+        for (N node : nodes) {
+            try {
+                answers.add(call.apply(node));
+            } catch (Unreachable e) {
+                unreachable.add(e);
+            }
+        }
+        if (!unreachable.isEmpty()) {
+            throw all(unreachable);
+        }
+        return answers;
+    }
+
     /** One failure for several nodes. */
     public static Unreachable all(List<Unreachable> each) {
         Unreachable first = each.get(0);
@@ -77,5 +96,10 @@ public final class Unreachable extends Failure {
     private static String reason(IOException e) {
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         return message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1);
+    }
+
+    @Override
+    public boolean isTemporary() {
+        return true;
     }
 }

@@ -1,6 +1,5 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.http.HttpCall;
 import java.util.Optional;
 
 /**
@@ -11,7 +10,7 @@ import java.util.Optional;
  * @param session the {@code Likewise-Session} of the user's last answer
  */
 public record Who(Optional<String> user, Optional<String> token, Optional<String> session) {
-    public static final Who NOBODY = new Who(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final Who ANONYMOUS = new Who(Optional.empty(), Optional.empty(), Optional.empty());
 
     public static Who user(String user) {
         return new Who(Optional.of(user), Optional.empty(), Optional.empty());

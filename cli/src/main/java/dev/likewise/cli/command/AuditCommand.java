@@ -2,12 +2,12 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport;
@@ -60,13 +60,13 @@ public final class AuditCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<String> names = Names.posts(posts);
+    protected int run(Output output) {
+        List<String> names = checkPosts(posts);
         if (names.size() > Audits.POSTS_MAX) {
             throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + Audits.POSTS_MAX
                     + "): name fewer, or none for everything");
         }
-        List<AdminClient> nodes = client.adminClients(shell, output::detail);
+        List<AdminClient> nodes = adminClients();
         List<Answer<AuditReport>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, repair)));
         try {
@@ -75,7 +75,6 @@ public final class AuditCommand extends ClientCommand {
             if (output.progressWanted()) {
                 output.progress("");
             }
-            nodes.forEach(AdminClient::close);
         }
         return report(audits, output);
     }
@@ -105,8 +104,7 @@ public final class AuditCommand extends ClientCommand {
 
     private void giveUpIfTooLate(List<Answer<AuditReport>> audits, long start) {
         long waitedNanos = shell.time().nanos() - start;
-        if (Thread.currentThread().isInterrupted()
-                || (client.timeout != null && waitedNanos >= client.timeout.toNanos())) {
+        if (Thread.currentThread().isInterrupted() || (timeout != null && waitedNanos >= timeout.toNanos())) {
             Answer<AuditReport> slow =
                     audits.stream().filter(AuditCommand::isRunning).findFirst().orElseThrow();
             throw Failure.refused("the audit goes on: look at " + slow.url() + "/v1/admin/audits/"
@@ -118,7 +116,7 @@ public final class AuditCommand extends ClientCommand {
         List<String> parts = new ArrayList<>();
         for (Answer<AuditReport> audit : audits) {
             AuditReport.Progress progress = audit.value().progress();
-            parts.add(Labels.of(audit) + ": " + progress.phase() + ", " + progress.shardsDone() + " of "
+            parts.add(audit.label() + ": " + progress.phase() + ", " + progress.shardsDone() + " of "
                     + Text.count(progress.shards(), "shard") + ", " + Text.count(progress.rows(), "row"));
         }
         return String.join("   ", parts);
@@ -134,7 +132,7 @@ public final class AuditCommand extends ClientCommand {
         for (Answer<AuditReport> audit : audits) {
             AuditReport report = audit.value();
             if (report.state() != State.DONE) {
-                throw Failure.refused("the audit at " + Labels.of(audit) + " "
+                throw Failure.refused("the audit at " + audit.label() + " "
                         + report.state().name().toLowerCase(Locale.ROOT) + " (" + report.detail()
                         + "): look into the log of " + audit.url().getAuthority() + " and audit again");
             }
@@ -165,7 +163,7 @@ public final class AuditCommand extends ClientCommand {
                 : new Table("POST", "WHAT", "EXPECTED", "FOUND", "REPAIRED");
         Set<String> reasons = new LinkedHashSet<>();
         for (Answer<AuditReport> audit : audits) {
-            String node = several ? Labels.of(audit) : "";
+            String node = several ? audit.label() : "";
             for (AuditFinding finding : audit.value().drift()) {
                 addRow(table, node, finding, finding.repaired() ? "yes" : "no", reasons);
             }
@@ -223,17 +221,18 @@ public final class AuditCommand extends ClientCommand {
     private static String verdict(Answer<AuditReport> audit) {
         AuditReport report = audit.value();
         AuditReport.Totals totals = report.totals();
-        long registers = report.shards().stream().mapToLong(AuditedShard::registers).sum();
+        long registers =
+                report.shards().stream().mapToLong(AuditedShard::registers).sum();
         String read = Text.count(registers, "register") + " in "
                 + Text.count(report.shards().size(), "shard")
                 + (totals.inFlight() == 0 ? "" : ", " + totals.inFlight() + " in flight");
         if (report.isClean()) {
-            return Labels.of(audit) + " is clean: " + read;
+            return audit.label() + " is clean: " + read;
         }
         String repaired = totals.repaired() == totals.drift()
                 ? "all"
                 : totals.repaired() == 0 ? "none" : Text.grouped(totals.repaired());
-        return Labels.of(audit) + " has drift: " + Text.count(totals.drift(), "finding") + " in "
+        return audit.label() + " has drift: " + Text.count(totals.drift(), "finding") + " in "
                 + Text.count(totals.driftPosts(), "post") + ", " + repaired + " repaired (" + read + ")";
     }
 }

@@ -2,14 +2,14 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.json.JsonText;
 import dev.likewise.cli.client.Unreachable;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.json.JsonText;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -50,23 +50,22 @@ public final class BackupCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
+    protected int run(Output output) {
         if (name.contains("/")) {
             throw Failure.usage("NAME: '" + Text.printable(name)
                     + "' (expected: a name without a path; backups are made in the node's own backup-dir)");
         }
-        try (AdminClient node = client.adminClient(shell, output::detail, "backup asks one node")) {
-            // This first call has a short timeout, so a node that is away is noticed soon. The backup itself has none.
-            String replica = node.self();
-            String below = backupDir(node);
-            String words = "would have " + replica + " copy its store into " + Text.printable(name) + ", in "
-                    + Text.printable(below) + " on its machine.";
-            if (confirmation.isDryRun()) {
-                say(output, replica, below, words);
-            } else {
-                confirmation.require(shell, words, "yes", "nothing is backed up");
-                report(output, backUp(node));
-            }
+        AdminClient node = adminClient("backup asks one node");
+        // This first call has a short timeout, so a node that is away is noticed soon. The backup itself has none.
+        String replica = node.self();
+        String below = backupDir(node);
+        String words = "would have " + replica + " copy its store into " + Text.printable(name) + ", in "
+                + Text.printable(below) + " on its machine.";
+        if (confirmation.isDryRun()) {
+            say(output, replica, below, words);
+        } else {
+            confirmation.require(shell, words, "yes", "nothing is backed up");
+            report(output, backUp(node));
         }
         return ExitCode.OK;
     }
@@ -78,21 +77,17 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private void say(Output output, String replica, String below, String words) {
-        if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("replica", replica);
-            json.put("name", name);
-            json.put("backup_dir", below);
-            json.put("dry_run", true);
-            output.json(json);
-        } else {
-            output.line(words);
-        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("replica", replica);
+        json.put("name", name);
+        json.put("backup_dir", below);
+        json.put("dry_run", true);
+        output.result(json, words);
     }
 
     private Answer<Backup> backUp(AdminClient node) {
         try {
-            return node.backUp(name, client.timeoutOr(NO_TIMEOUT));
+            return node.backUp(name, timeoutOr(NO_TIMEOUT));
         } catch (Unreachable e) {
             if (e.getCause() instanceof SocketTimeoutException) {
                 throw Failure.refused("the backup goes on in the node: it is made when its directory '"
@@ -104,7 +99,7 @@ public final class BackupCommand extends ClientCommand {
 
     private static void report(Output output, Answer<Backup> made) {
         if (output.isJson()) {
-            output.json(made.body().members());
+            output.json(made.body());
         } else {
             Backup backup = made.value();
             output.line("backup of " + backup.replica() + " as of " + JsonText.time(backup.at()) + " in "

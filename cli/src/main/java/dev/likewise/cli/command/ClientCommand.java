@@ -1,29 +1,304 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.output.Output;
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.Nearest;
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Trust;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
+import dev.likewise.crdt.Ids;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
 
-/** A command that talks to nodes. */
-abstract class ClientCommand implements Callable<Integer> {
-    final Shell shell;
+/** Which nodes are asked, and on whose behalf; what every command that talks to nodes understands. */
+public abstract class ClientCommand extends BaseCommand {
+    private static final String URL_VARIABLE = "LIKEWISE_URL";
+    private static final String ADMIN_VARIABLE = "LIKEWISE_ADMIN";
+    private static final String ADMIN_TOKEN_VARIABLE = "LIKEWISE_ADMIN_TOKEN_FILE";
+    private static final String CA_VARIABLE = "LIKEWISE_CA_FILE";
+    private static final String URL_DEFAULT = "http://127.0.0.1:8080";
+    private static final String ADMIN_DEFAULT = "http://127.0.0.1:7080";
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    @Mixin
-    ClientOptions client;
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description =
+                    "A node's HTTP address; may be given several times. Else LIKEWISE_URL, else " + URL_DEFAULT + ".")
+    List<String> urls = new ArrayList<>();
 
-    @Mixin
-    OutputOptions outputOptions;
+    @Option(
+            names = "--admin",
+            paramLabel = "URL",
+            description = "A node's admin address; may be given several times. Else LIKEWISE_ADMIN, else "
+                    + ADMIN_DEFAULT + ".")
+    List<String> admins = new ArrayList<>();
 
-    ClientCommand(Shell shell) {
-        this.shell = shell;
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "On whose behalf, where nodes run with auth none. Else LIKEWISE_USER.")
+    String user;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "A file with a bearer token. Else LIKEWISE_TOKEN, the token or such a file.")
+    Path tokenFile;
+
+    @Option(
+            names = "--admin-token-file",
+            paramLabel = "FILE",
+            description = "A file with the token of admin ports. Else LIKEWISE_ADMIN_TOKEN_FILE, as nodes have it.")
+    Path adminTokenFile;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description =
+                    "A file with the certificates (PEM) of who signs the nodes', where Java does not know them. Else"
+                            + " LIKEWISE_CA_FILE.")
+    Path caFile;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "How long to wait, for instance 500ms, 10s, 2m; a number alone is seconds.")
+    Duration timeout;
+
+    private final List<Runnable> closers = new ArrayList<>();
+
+    protected ClientCommand(Shell shell) {
+        super(shell);
     }
 
     @Override
     public final Integer call() {
-        return run(outputOptions.output(shell));
+        try {
+            return super.call();
+        } finally {
+            closers.forEach(Runnable::run);
+        }
     }
 
-    /** @return the exit code */
-    abstract int run(Output output);
+    /** The timeout of each call. */
+    private Duration callTimeout() {
+        return timeout == null || timeout.compareTo(CALL_TIMEOUT) > 0 ? CALL_TIMEOUT : timeout;
+    }
+
+    /** The timeout of the whole command, where one is meant. */
+    protected Duration timeoutOr(Duration otherwise) {
+        return timeout == null ? otherwise : timeout;
+    }
+
+    private List<URI> urls() {
+        return uris("--url", urls, shell.environment().get(URL_VARIABLE), URL_DEFAULT);
+    }
+
+    private List<URI> admins() {
+        return uris("--admin", admins, shell.environment().get(ADMIN_VARIABLE), ADMIN_DEFAULT);
+    }
+
+    /** A client for each {@code --url}. */
+    protected List<NodeClient> nodes() {
+        Trust trust = trust();
+        List<NodeClient> nodes = urls().stream()
+                .map(url -> new NodeClient(url, !isUrlGiven(), trust, callTimeout(), output()::detail))
+                .toList();
+        nodes.forEach(node -> closers.add(node::close));
+        return nodes;
+    }
+
+    Nearest nearest() {
+        return new Nearest(nodes());
+    }
+
+    /** A client for each {@code --admin}. */
+    List<AdminClient> adminClients() {
+        // A user's token is nobody's business on an admin port.
+        Who who = new Who(Optional.empty(), adminToken(), Optional.empty());
+        Trust trust = trust();
+        List<AdminClient> nodes = admins().stream()
+                .map(url -> new AdminClient(url, !isAdminGiven(), who, trust, callTimeout(), output()::detail))
+                .toList();
+        nodes.forEach(node -> closers.add(node::close));
+        return nodes;
+    }
+
+    /**
+     * The client for {@code --admin}, of a command that asks one node.
+     *
+     * @param command what it is called
+     */
+    AdminClient adminClient(String why) {
+        List<AdminClient> nodes = adminClients();
+        if (nodes.size() > 1) {
+            throw Failure.usage(why + ": give --admin once");
+        }
+        return nodes.get(0);
+    }
+
+    protected Who who() {
+        Optional<String> named = Optional.ofNullable(user)
+                .or(() -> Optional.ofNullable(shell.environment().get("LIKEWISE_USER")))
+                .map(name -> checkId("user", name));
+        return new Who(named, token(), Optional.empty());
+    }
+
+    /** @throws Failure if nobody is named */
+    Who whoRequired() {
+        Who who = who();
+        if (!who.isKnown()) {
+            throw Failure.usage("nobody is named: say who with --user, or give a token with --token-file");
+        }
+        return who;
+    }
+
+    /** The URLs that were given, here or by the environment; none is assumed. */
+    protected List<URI> givenUrls() {
+        return isUrlGiven() ? urls() : List.of();
+    }
+
+    /** A client for each admin address that was given, here or by the environment; none is assumed. */
+    protected List<AdminClient> givenAdmins() {
+        return isAdminGiven() ? adminClients() : List.of();
+    }
+
+    /**
+     * What to do about a member that others wait for, with the whole command.
+     *
+     * @param admin the admin port to tell, if it is known
+     */
+    String retireHint(String replica, Optional<URI> admin) {
+        String command = Shell.program() + " retire " + replica + " --admin "
+                + admin.map(URI::toString).orElse("URL")
+                + (adminTokenFile == null ? "" : " --admin-token-file " + adminTokenFile)
+                + (caFile == null ? "" : " --ca-file " + caFile);
+        return "if that disk is gone for good, as after a node was replaced, say so with '" + command + "'"
+                + (admin.isPresent() ? "" : ", URL being the admin port of any node");
+    }
+
+    /** The first admin address that was given, here or by the environment; none is assumed. */
+    Optional<URI> givenAdmin() {
+        return isAdminGiven() ? Optional.of(admins().get(0)) : Optional.empty();
+    }
+
+    private boolean isUrlGiven() {
+        return !urls.isEmpty() || !isBlank(shell.environment().get(URL_VARIABLE));
+    }
+
+    private boolean isAdminGiven() {
+        return !admins.isEmpty() || !isBlank(shell.environment().get(ADMIN_VARIABLE));
+    }
+
+    /** Whose certificates are believed. */
+    protected Trust trust() {
+        if (caFile != null) {
+            return trust("--ca-file", caFile);
+        }
+        String file = shell.environment().getOrDefault(CA_VARIABLE, "").trim();
+        return file.isEmpty() ? Trust.USUAL : trust(CA_VARIABLE, Path.of(file));
+    }
+
+    private static Trust trust(String option, Path file) {
+        try {
+            return Trust.in(file);
+        } catch (IOException e) {
+            throw unreadable(option, file, e);
+        } catch (CertificateException e) {
+            throw Failure.usage(
+                    option + ": " + file + " does not hold certificates (expected: PEM, -----BEGIN CERTIFICATE-----)",
+                    e);
+        }
+    }
+
+    private Optional<String> adminToken() {
+        if (adminTokenFile != null) {
+            return Optional.of(read("--admin-token-file", adminTokenFile));
+        }
+        String file = shell.environment().getOrDefault(ADMIN_TOKEN_VARIABLE, "").trim();
+        return file.isEmpty() ? Optional.empty() : Optional.of(read(ADMIN_TOKEN_VARIABLE, Path.of(file)));
+    }
+
+    private Optional<String> token() {
+        if (tokenFile != null) {
+            return Optional.of(read("--token-file", tokenFile));
+        }
+        String token = shell.environment().getOrDefault("LIKEWISE_TOKEN", "").trim();
+        if (token.isEmpty()) {
+            return Optional.empty();
+        }
+        // A token is made of letters, digits, '-', '_' and dots, so a slash or an existing file cannot be one.
+        return Optional.of(
+                token.indexOf('/') >= 0 || Files.exists(Path.of(token))
+                        ? read("LIKEWISE_TOKEN", Path.of(token))
+                        : token);
+    }
+
+    private static String read(String option, Path file) {
+        try {
+            String token = Files.readString(file).trim();
+            if (token.isEmpty() || !token.chars().allMatch(c -> c > 0x20 && c < 0x7F)) {
+                throw Failure.usage(option + ": " + file + " does not hold a token (expected: one line of ASCII)");
+            }
+            return token;
+        } catch (IOException e) {
+            throw unreadable(option, file, e);
+        }
+    }
+
+    private static Failure unreadable(String option, Path file, IOException e) {
+        return Failure.usage(option + ": cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+    }
+
+    private static List<URI> uris(String option, List<String> given, String environment, String otherwise) {
+        if (!given.isEmpty()) {
+            return given.stream().map(text -> uri(option, text)).toList();
+        }
+        String text = isBlank(environment) ? otherwise : environment;
+        return List.of(text.split(",")).stream()
+                .map(String::trim)
+                .map(one -> uri(option, one))
+                .toList();
+    }
+
+    private static boolean isBlank(String variable) {
+        return variable == null || variable.isBlank();
+    }
+
+    private static URI uri(String option, String text) {
+        try {
+            URI uri = new URI(text.contains("://") ? text : "http://" + text);
+            boolean web = "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
+            if (web && uri.getHost() != null && uri.getRawQuery() == null && uri.getRawFragment() == null) {
+                return uri;
+            }
+        } catch (URISyntaxException e) {
+            // falls through: the message below says what is expected
+        }
+        throw Failure.usage(option + ": '" + text + "' (expected: http://HOST:PORT or https://HOST:PORT)");
+    }
+
+    static String checkId(String what, String id) {
+        try {
+            return Ids.check(what, id);
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
+    }
+
+    /** Each post once, in the order given. */
+    static List<String> checkPosts(List<String> posts) {
+        return posts.stream().distinct().map(post -> checkId("post", post)).toList();
+    }
 }

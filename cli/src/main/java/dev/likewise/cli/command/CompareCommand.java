@@ -1,17 +1,17 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.PostVector.Agreement;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.PostVector.Column;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.PostVector;
+import dev.likewise.cli.client.PostVector.Agreement;
+import dev.likewise.cli.client.PostVector.Column;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,6 @@ public final class CompareCommand extends ClientCommand {
             names = "--wait",
             paramLabel = "TIME",
             defaultValue = "0s",
-            converter = Durations.Converter.class,
             description = "Ask again until they agree, for so long at most.")
     Duration atMost;
 
@@ -51,19 +50,18 @@ public final class CompareCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<String> names = Names.posts(posts);
-        List<NodeClient> nodes = client.nodes(shell, output::detail);
+    protected int run(Output output) {
+        List<String> names = checkPosts(posts);
+        List<NodeClient> nodes = nodes();
         if (nodes.size() < 2) {
             throw Failure.usage("compare needs two nodes or more: give --url once for each");
         }
-        Who who = client.who(shell);
+        Who who = who();
         Polling polling = new Polling(shell.time(), atMost);
         Set<URI> seen = new HashSet<>();
         // A node that answered once may come back. A node that never answered is probably a wrong URL.
         Compared compared =
                 polling.until(one -> one.agree() || !one.missesOnly(seen), () -> ask(nodes, who, names, seen));
-        nodes.forEach(NodeClient::close);
         if (output.isJson()) {
             output.json(compared.json(polling.waited()));
         } else {
@@ -76,7 +74,7 @@ public final class CompareCommand extends ClientCommand {
     private static Compared ask(List<NodeClient> nodes, Who who, List<String> posts, Set<URI> seen) {
         Survey<List<PostVector>> survey = Survey.of(nodes, node -> vectors(node, who, posts));
         survey.answers().forEach(answer -> seen.add(answer.url()));
-        Labels.requireDistinct(survey.answers());
+        Answer.requireDistinct(survey.answers(), Answer::label);
         Map<String, Agreement> agreements = new LinkedHashMap<>();
         for (int i = 0; i < posts.size(); i++) {
             int post = i;
@@ -86,7 +84,7 @@ public final class CompareCommand extends ClientCommand {
                             .map(answer -> answer.value().get(post))
                             .toList()));
         }
-        return new Compared(survey, Labels.of(survey.answers()), agreements);
+        return new Compared(survey, Answer.labels(survey.answers()), agreements);
     }
 
     private static Answer<List<PostVector>> vectors(NodeClient node, Who who, List<String> posts) {

@@ -1,16 +1,16 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.Counts;
+import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,17 +44,16 @@ public final class CountCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<String> names = Names.posts(posts);
-        Who who = client.who(shell);
-        try (Nearest nearest = client.nearest(shell, output::detail)) {
-            Answer<Map<String, Counted>> answer = nearest.call(node -> {
-                Answer<Counts> counts = node.freshCounts(who, names);
-                doubt(node, counts.value()).ifPresent(output::warning);
-                return counts.map(Counts::posts);
-            });
-            print(answer, who.isKnown(), output);
-        }
+    protected int run(Output output) {
+        List<String> names = checkPosts(posts);
+        Who who = who();
+        Nearest nearest = nearest();
+        Answer<Map<String, Counted>> answer = nearest.call(node -> {
+            Answer<Counts> counts = node.freshCounts(who, names);
+            doubt(node, counts.value()).ifPresent(output::warning);
+            return counts.map(Counts::posts);
+        });
+        print(answer, who.isKnown(), output);
         return ExitCode.OK;
     }
 
@@ -68,7 +67,7 @@ public final class CountCommand extends ClientCommand {
                                     + " the counts may be far too low"
                             : "this node has never heard of " + String.join(", ", unheard)
                                     + ", so likes may be missing; "
-                                    + client.retireHint(unheard.get(0), client.givenAdmin(shell)));
+                                    + retireHint(unheard.get(0), givenAdmin()));
         }
         if (!counts.behind().isEmpty() && isAllOthers(counts.behind(), node)) {
             return Optional.of("this node is joining or cut off: it hears nothing of "

@@ -1,12 +1,11 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +49,6 @@ public final class EventsCommand extends ClientCommand {
             names = "--every",
             paramLabel = "TIME",
             defaultValue = "500ms",
-            converter = Durations.Converter.class,
             description = "How often to look for more with --follow (default: 500ms).")
     Duration every;
 
@@ -61,18 +59,17 @@ public final class EventsCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
+    protected int run(Output output) {
         if (limit != null && limit < 1) {
             throw Failure.usage("--limit: " + limit + " (expected: at least 1)");
         }
-        List<NodeClient> nodes = client.nodes(shell, output::detail);
+        List<NodeClient> nodes = nodes();
         if (nodes.size() > 1) {
             throw Failure.usage(
                     "--url: " + nodes.size() + " of them (expected: one, as each node has events of its own)");
         }
-        try (NodeClient node = nodes.get(0)) {
-            print(node, client.who(shell), output);
-        }
+        NodeClient node = nodes.get(0);
+        print(node, who(), output);
         return ExitCode.OK;
     }
 
@@ -108,7 +105,7 @@ public final class EventsCommand extends ClientCommand {
             }
             return next;
         } catch (Failure e) {
-            if (!follow || !Refused.mayPass(e)) {
+            if (!follow || !e.isTemporary()) {
                 throw e;
             }
             if (!isAway) {

@@ -1,14 +1,14 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Edge;
 import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.Edge;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Stamp;
 import java.util.ArrayList;
@@ -47,16 +47,15 @@ public final class ExplainCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        Names.check("post", post);
-        Names.check("user", member);
-        Who who = client.who(shell);
-        List<NodeClient> nodes = client.nodes(shell, output::detail);
+    protected int run(Output output) {
+        checkId("post", post);
+        checkId("user", member);
+        Who who = who();
+        List<NodeClient> nodes = nodes();
         Survey<Edge> survey = Survey.of(nodes, node -> node.edge(who, post, member));
-        nodes.forEach(NodeClient::close);
-        Labels.requireDistinct(survey.answers());
+        Answer.requireDistinct(survey.answers(), Answer::label);
         Registers registers = new Registers(
-                Labels.of(survey.answers()),
+                Answer.labels(survey.answers()),
                 survey.answers().stream().map(Answer::value).toList());
         if (output.isJson()) {
             output.json(json(survey, registers));
@@ -187,8 +186,8 @@ public final class ExplainCommand extends ClientCommand {
         }
 
         private static String tapped(Edge edge, Stamp stamp) {
-            return (edge.present() ? "like" : "unlike") + " at " + stamp.replica().region() + "/"
-                    + stamp.replica().node();
+            return (edge.present() ? "like" : "unlike") + " at "
+                    + stamp.replica().region() + "/" + stamp.replica().node();
         }
 
         private static String why(Stamp winner, Edge second) {

@@ -2,10 +2,10 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -25,20 +25,19 @@ public final class LikedCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<String> names = Names.posts(posts);
-        Who who = client.whoRequired(shell);
-        try (Nearest nearest = client.nearest(shell, output::detail)) {
-            Map<String, Boolean> liked =
-                    nearest.call(node -> node.liked(who, names)).value();
-            if (output.isJson()) {
-                output.json(Map.of("liked", liked));
-            } else {
-                Table table = new Table("POST", "LIKED");
-                liked.forEach((post, yes) -> table.row(post, yes ? "yes" : "no"));
-                output.table(table);
-            }
-            return liked.containsValue(false) ? ExitCode.NO : ExitCode.OK;
+    protected int run(Output output) {
+        List<String> names = checkPosts(posts);
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        Map<String, Boolean> liked =
+                nearest.call(node -> node.liked(who, names)).value();
+        if (output.isJson()) {
+            output.json(Map.of("liked", liked));
+        } else {
+            Table table = new Table("POST", "LIKED");
+            liked.forEach((post, yes) -> table.row(post, yes ? "yes" : "no"));
+            output.table(table);
         }
+        return liked.containsValue(false) ? ExitCode.NO : ExitCode.OK;
     }
 }

@@ -1,15 +1,15 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,7 +41,7 @@ public final class LinkCommand extends ClientCommand {
     @Option(
             names = "--delay",
             paramLabel = "MS",
-            converter = Durations.MillisConverter.class,
+            converter = MillisConverter.class,
             description = "Added to each frame: milliseconds, or a time like 2s.")
     Duration delay;
 
@@ -54,7 +54,6 @@ public final class LinkCommand extends ClientCommand {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            converter = Durations.Converter.class,
             description = "Heals by itself after so long; a number alone is seconds.")
     Duration atMost;
 
@@ -63,28 +62,19 @@ public final class LinkCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
+    protected int run(Output output) {
         check();
-        List<AdminClient> nodes = client.adminClients(shell, output::detail);
-        if (nodes.size() > 1) {
-            throw Failure.usage("link works on one node: give --admin once");
-        }
+        AdminClient node = adminClient("link works on one node");
         Map<String, Object> fault = fault();
-        try (AdminClient node = nodes.get(0)) {
-            if (heal) {
-                node.healLink(peer);
-            } else {
-                node.putLink(peer, fault);
-            }
+        if (heal) {
+            node.healLink(peer);
+        } else {
+            node.putLink(peer, fault);
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("peer", peer);
         json.put("link", heal ? null : fault);
-        if (output.isJson()) {
-            output.json(json);
-        } else {
-            output.line("the link to " + peer + (heal ? " is healed" : " has this fault: " + words(fault)));
-        }
+        output.result(json, "the link to " + peer + (heal ? " is healed" : " has this fault: " + words(fault)));
         return ExitCode.OK;
     }
 
@@ -124,5 +114,13 @@ public final class LinkCommand extends ClientCommand {
                 .append(' ')
                 .append(value));
         return words.toString();
+    }
+
+    /** A number alone is milliseconds. */
+    static final class MillisConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return duration(text, "ms");
+        }
     }
 }

@@ -4,11 +4,11 @@ import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.Page;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ public abstract class ListCommand extends ClientCommand {
 
         @Override
         void check() {
-            Names.check("post", post);
+            checkId("post", post);
         }
 
         @Override
@@ -109,21 +109,20 @@ public abstract class ListCommand extends ClientCommand {
     abstract Page ask(NodeClient node, Who who, Optional<String> from, int size);
 
     @Override
-    final int run(Output output) {
+    protected final int run(Output output) {
         check();
-        Who who = client.whoRequired(shell);
-        try (Nearest nearest = client.nearest(shell, output::detail)) {
-            if (limit < 1 || limit > LIMIT_MAX) {
-                throw Failure.usage("--limit: " + limit + " (expected: 1 to " + LIMIT_MAX + ")");
-            }
-            Optional<String> next = Optional.ofNullable(cursor);
-            do {
-                Optional<String> from = next;
-                Page page = nearest.call(node -> ask(node, who, from, limit));
-                print(output, page);
-                next = page.next();
-            } while (all && next.isPresent());
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        if (limit < 1 || limit > LIMIT_MAX) {
+            throw Failure.usage("--limit: " + limit + " (expected: 1 to " + LIMIT_MAX + ")");
         }
+        Optional<String> next = Optional.ofNullable(cursor);
+        do {
+            Optional<String> from = next;
+            Page page = nearest.call(node -> ask(node, who, from, limit));
+            print(output, page);
+            next = page.next();
+        } while (all && next.isPresent());
         return ExitCode.OK;
     }
 

@@ -1,10 +1,10 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.LinkedHashMap;
@@ -25,26 +25,25 @@ public final class MembersCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        try (AdminClient node = client.adminClient(shell, output::detail, "members asks one node")) {
-            List<MemberStatus> members = node.members();
-            List<PeerStatus> peers = node.peers().value();
-            String self = node.self();
-            if (output.isJson()) {
-                output.json(Map.of(
-                        "members",
-                        members.stream()
-                                .map(member -> json(member, link(member, self, peers)))
-                                .toList()));
-            } else {
-                Table table = new Table("REPLICA", "STATE", "LINK", "GOSSIP");
-                members.forEach(member -> table.row(
-                        member.replica(),
-                        member.retired() ? "retired" : isAway(member, self, peers) ? "away" : "active",
-                        link(member, self, peers),
-                        String.join(" ", member.gossip())));
-                output.table(table);
-            }
+    protected int run(Output output) {
+        AdminClient node = adminClient("members asks one node");
+        List<MemberStatus> members = node.members();
+        List<PeerStatus> peers = node.peers().value();
+        String self = node.self();
+        if (output.isJson()) {
+            output.json(Map.of(
+                    "members",
+                    members.stream()
+                            .map(member -> json(member, link(member, self, peers)))
+                            .toList()));
+        } else {
+            Table table = new Table("REPLICA", "STATE", "LINK", "GOSSIP");
+            members.forEach(member -> table.row(
+                    member.replica(),
+                    member.retired() ? "retired" : isAway(member, self, peers) ? "away" : "active",
+                    link(member, self, peers),
+                    String.join(" ", member.gossip())));
+            output.table(table);
         }
         return ExitCode.OK;
     }

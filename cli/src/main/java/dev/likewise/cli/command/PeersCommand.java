@@ -2,11 +2,11 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import java.util.List;
 import java.util.Locale;
@@ -28,16 +28,15 @@ public final class PeersCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        try (AdminClient node = client.adminClient(shell, output::detail, "peers asks one node")) {
-            Answer<List<PeerStatus>> peers = node.peers();
-            if (output.isJson()) {
-                output.json(Map.of("peers", peers.body().list("peers")));
-            } else if (peers.value().isEmpty()) {
-                output.line("this node has no peers");
-            } else {
-                output.table(table(peers.value()));
-            }
+    protected int run(Output output) {
+        AdminClient node = adminClient("peers asks one node");
+        Answer<List<PeerStatus>> peers = node.peers();
+        if (output.isJson()) {
+            output.json(Map.of("peers", peers.body().list("peers")));
+        } else if (peers.value().isEmpty()) {
+            output.line("this node has no peers");
+        } else {
+            output.table(table(peers.value()));
         }
         return ExitCode.OK;
     }

@@ -1,11 +1,11 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import picocli.CommandLine.Option;
 
 /** Asks repeatedly, with growing pauses, until the answer is good or the time is over. */
 final class Polling {
@@ -44,7 +44,7 @@ final class Polling {
                 answer = question.get();
                 outage = null;
             } catch (Failure e) {
-                if (!Refused.mayPass(e)) {
+                if (!e.isTemporary()) {
                     throw e;
                 }
                 outage = e;
@@ -58,5 +58,40 @@ final class Polling {
 
     Duration waited() {
         return Duration.ofNanos(time.nanos() - start);
+    }
+
+    /** Looking again and again, for commands that show something that moves. */
+    static final class WatchOptions {
+        @Option(names = "--watch", description = "Go on, and show it whenever it changes, until Ctrl-C.")
+        boolean watch;
+
+        @Option(
+                names = "--every",
+                paramLabel = "TIME",
+                defaultValue = "1s",
+                description = "How often to look with --watch (default: 1s).")
+        Duration every;
+
+        @Option(names = "--for", paramLabel = "TIME", description = "Stop watching after so long.")
+        Duration atMost;
+
+        /** Whether to look more than once. */
+        boolean isOn() {
+            return watch;
+        }
+
+        /** Looks again after each pause, for as long as was asked for; not at all without {@code --watch}. */
+        void again(Time time, Runnable look) {
+            long start = time.nanos();
+            while (watch && !isOver(time, start)) {
+                time.pause(every);
+                look.run();
+            }
+        }
+
+        private boolean isOver(Time time, long start) {
+            return Thread.currentThread().isInterrupted()
+                    || (atMost != null && time.nanos() - start >= atMost.toNanos());
+        }
     }
 }

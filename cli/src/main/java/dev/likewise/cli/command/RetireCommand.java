@@ -2,17 +2,17 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.Retirements.Retired;
-import java.util.stream.Collectors;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.shell.ExitCode;
-import dev.likewise.cli.shell.Failure;
-import dev.likewise.cli.shell.Shell;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -43,24 +43,22 @@ public final class RetireCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        try (AdminClient node =
-                client.adminClient(shell, output::detail, "retire asks one node, which tells the others")) {
-            List<MemberStatus> members = node.members();
-            MemberStatus member = find(members);
-            String link = MembersCommand.link(member, node.self(), node.peers().value());
-            if (link.equals("this node")) {
-                throw Failure.usage("a node does not retire itself: give --admin of another one");
-            }
-            if (confirmation.isDryRun()) {
-                say(output, member, members, link);
-                return ExitCode.OK;
-            }
-            if (!member.retired()) {
-                confirmation.require(shell, words(member, members, link), replica, "nothing is retired");
-            }
-            return report(output, node.retire(replica));
+    protected int run(Output output) {
+        AdminClient node = adminClient("retire asks one node, which tells the others");
+        List<MemberStatus> members = node.members();
+        MemberStatus member = find(members);
+        String link = MembersCommand.link(member, node.self(), node.peers().value());
+        if (link.equals("this node")) {
+            throw Failure.usage("a node does not retire itself: give --admin of another one");
         }
+        if (confirmation.isDryRun()) {
+            say(output, member, members, link);
+            return ExitCode.OK;
+        }
+        if (!member.retired()) {
+            confirmation.require(shell, words(member, members, link), replica, "nothing is retired");
+        }
+        return report(output, node.retire(replica));
     }
 
     private MemberStatus find(List<MemberStatus> members) {
@@ -69,7 +67,8 @@ public final class RetireCommand extends ClientCommand {
                 .findFirst()
                 .orElseThrow(() -> Failure.usage("no replica is called '" + replica + "': there are "
                         + String.join(
-                                ", ", members.stream().map(MemberStatus::replica).toList())));
+                                ", ",
+                                members.stream().map(MemberStatus::replica).toList())));
     }
 
     /** What the command would do. */
@@ -87,22 +86,18 @@ public final class RetireCommand extends ClientCommand {
     }
 
     private static void say(Output output, MemberStatus member, List<MemberStatus> members, String link) {
-        if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("replica", member.replica());
-            json.put("retired", member.retired());
-            json.put("link", link);
-            json.put("dry_run", true);
-            output.json(json);
-        } else {
-            output.line(words(member, members, link));
-        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("replica", member.replica());
+        json.put("retired", member.retired());
+        json.put("link", link);
+        json.put("dry_run", true);
+        output.result(json, words(member, members, link));
     }
 
     private static int report(Output output, Answer<Retired> answer) {
         Retired retired = answer.value();
         if (output.isJson()) {
-            output.json(answer.body().members());
+            output.json(answer.body());
         } else {
             String known = "known by "
                     + retired.knownBy().stream().map(ReplicaId::toString).collect(Collectors.joining(", "));

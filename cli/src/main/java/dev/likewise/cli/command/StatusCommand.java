@@ -4,11 +4,11 @@ import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.Metrics;
 import dev.likewise.cli.client.Unreachable;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
@@ -67,7 +67,8 @@ public final class StatusCommand extends ClientCommand {
             Answer<NodeStatus> status = node.status();
             Answer<List<PeerStatus>> links = node.peers();
             List<MemberStatus> away = node.members().stream()
-                    .filter(member -> MembersCommand.isAway(member, status.value().replica(), links.value()))
+                    .filter(member ->
+                            MembersCommand.isAway(member, status.value().replica(), links.value()))
                     .toList();
             return new Seen(status, links, away, withMetrics ? node.metrics() : Optional.empty());
         }
@@ -107,13 +108,9 @@ public final class StatusCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<AdminClient> nodes = client.adminClients(shell, output::detail);
-        try {
-            return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
-        } finally {
-            nodes.forEach(AdminClient::close);
-        }
+    protected int run(Output output) {
+        List<AdminClient> nodes = adminClients();
+        return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
     }
 
     /** A line for each node, also for nodes that are not reached: an operator looks for these. */
@@ -180,7 +177,7 @@ public final class StatusCommand extends ClientCommand {
         output.warning(
                 "counts wait for " + member + ", which is away, so likes may be missing: if it is only down or cut"
                         + " off, bring it back; "
-                        + client.retireHint(member, Optional.of(admin)));
+                        + retireHint(member, Optional.of(admin)));
     }
 
     /** One node: a line for each subject. */

@@ -2,10 +2,9 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
-import dev.likewise.cli.output.Output;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +44,7 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
                 answers.add(question.apply(node));
                 there = node;
             } catch (Failure e) {
-                if (!Refused.mayPass(e)) {
+                if (!e.isTemporary()) {
                     throw e;
                 }
                 failures.put(node, e);

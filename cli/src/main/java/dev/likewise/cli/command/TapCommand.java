@@ -2,14 +2,12 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.Nearest;
-import dev.likewise.cli.client.TapAnswer;
+import dev.likewise.cli.client.NodeClient.TapAnswer;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.likewise.cli.shell.Text;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -68,25 +66,15 @@ public abstract class TapCommand extends ClientCommand {
     }
 
     @Override
-    final int run(Output output) {
-        Names.check("post", post);
-        Who who = client.whoRequired(shell);
-        try (Nearest nearest = client.nearest(shell, output::detail)) {
-            Answer<TapAnswer> answer = nearest.call(node -> node.tap(who, post, like, strict()));
-            if (output.isJson()) {
-                output.json(json(answer));
-            } else {
-                output.line(sentence(answer.value(), who.user().orElse("you")) + " (" + Labels.of(answer) + ")");
-            }
-        }
+    protected final int run(Output output) {
+        checkId("post", post);
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        Answer<TapAnswer> answer = nearest.call(node -> node.tap(who, post, like, strict()));
+        output.result(
+                answer.bodyWithNode(),
+                sentence(answer.value(), who.user().orElse("you")) + " (" + answer.label() + ")");
         return ExitCode.OK;
-    }
-
-    private Map<String, Object> json(Answer<TapAnswer> answer) {
-        Map<String, Object> json = new LinkedHashMap<>(answer.body().members());
-        json.put("region", answer.region());
-        json.put("node", answer.node());
-        return json;
     }
 
     private String sentence(TapAnswer tap, String name) {

@@ -2,19 +2,18 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Refused;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
+import dev.likewise.cli.command.Polling.WatchOptions;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.util.LinkedHashMap;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.HotPost;
+import dev.likewise.node.api.HotPosts.Top;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,25 +51,24 @@ public final class TopCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
+    protected int run(Output output) {
         if (n < 1 || n > HotPosts.POSTS_MAX) {
             throw Failure.usage("-n: " + n + " (expected: 1 to " + HotPosts.POSTS_MAX + ")");
         }
-        try (AdminClient node = client.adminClient(shell, output::detail, "top asks one node")) {
-            AtomicReference<List<HotPost>> shown = new AtomicReference<>(print(node.top(n), output));
-            watch.again(shell.time(), () -> shown.set(printIfChanged(node, shown.get(), output)));
-        }
+        AdminClient node = adminClient("top asks one node");
+        AtomicReference<List<HotPost>> shown = new AtomicReference<>(print(node.top(n), output));
+        watch.again(shell.time(), () -> shown.set(printIfChanged(node, shown.get(), output)));
         return ExitCode.OK;
     }
 
     /** Reports once that the node is away, then waits for it. */
     private List<HotPost> printIfChanged(AdminClient node, List<HotPost> before, Output output) {
         try {
-            Answer<List<HotPost>> answer = node.top(n);
+            Answer<Top> answer = node.top(n);
             away = false;
-            return answer.value().equals(before) ? before : print(answer, output);
+            return answer.value().posts().equals(before) ? before : print(answer, output);
         } catch (Failure e) {
-            if (!Refused.mayPass(e)) {
+            if (!e.isTemporary()) {
                 throw e;
             }
             if (!away) {
@@ -82,37 +80,30 @@ public final class TopCommand extends ClientCommand {
     }
 
     /** @return the posts that were shown */
-    private List<HotPost> print(Answer<List<HotPost>> answer, Output output) {
+    private List<HotPost> print(Answer<Top> answer, Output output) {
         if (output.isJson()) {
-            output.json(json(answer));
+            output.json(answer.bodyWithNode());
         } else {
             show(answer, output);
         }
-        return answer.value();
+        return answer.value().posts();
     }
 
-    private void show(Answer<List<HotPost>> answer, Output output) {
+    private void show(Answer<Top> answer, Output output) {
         if (watch.isOn()) {
             output.clear();
         }
-        List<HotPost> posts = answer.value();
-        String window = String.format(Locale.ROOT, "%.0f s", answer.body().decimal("window_seconds"));
+        List<HotPost> posts = answer.value().posts();
+        String window = answer.value().windowSeconds() + " s";
         if (output.isQuiet()) {
             posts.forEach(post -> output.line(Text.printable(post.post())));
         } else if (posts.isEmpty()) {
-            output.line("no taps at " + Labels.of(answer) + " within " + window);
+            output.line("no taps at " + answer.label() + " within " + window);
         } else {
             Table table = new Table("POST", "TAPS/S");
             posts.forEach(post -> table.row(post.post(), String.format(Locale.ROOT, "%,.1f", post.tapsPerSecond())));
             output.table(table);
-            output.note("at " + Labels.of(answer) + ", over " + window);
+            output.note("at " + answer.label() + ", over " + window);
         }
-    }
-
-    private static Map<String, Object> json(Answer<List<HotPost>> answer) {
-        Map<String, Object> json = new LinkedHashMap<>(answer.body().members());
-        json.put("region", answer.region());
-        json.put("node", answer.node());
-        return json;
     }
 }

@@ -1,17 +1,17 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.PostVector.Agreement;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.PostVector;
+import dev.likewise.cli.client.PostVector.Agreement;
 import dev.likewise.cli.client.Who;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
+import dev.likewise.cli.command.Polling.WatchOptions;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,16 +52,15 @@ public final class VectorCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        Names.check("post", post);
-        Who who = client.who(shell);
-        List<NodeClient> nodes = client.nodes(shell, output::detail);
+    protected int run(Output output) {
+        checkId("post", post);
+        Who who = who();
+        List<NodeClient> nodes = nodes();
         Survey<PostVector> survey = ask(nodes, who);
         survey.missing().forEach(one -> away.add(one.node().url()));
         print(survey, output);
         AtomicReference<Survey<PostVector>> last = new AtomicReference<>(survey);
         watch.again(shell.time(), () -> last.set(printIfChanged(nodes, who, last.get(), output)));
-        nodes.forEach(NodeClient::close);
         last.get().failIfIncomplete();
         return ExitCode.OK;
     }
@@ -87,7 +86,7 @@ public final class VectorCommand extends ClientCommand {
             survey.missing().forEach(one -> noteOnce(one.node().url(), one.why(), output));
             return survey;
         } catch (Failure e) {
-            if (!Refused.mayPass(e)) {
+            if (!e.isTemporary()) {
                 throw e;
             }
             noteOnce(nodes.get(0).url(), e, output);
@@ -142,11 +141,11 @@ public final class VectorCommand extends ClientCommand {
     private void printBlock(Answer<PostVector> answer, Output output) {
         PostVector vector = answer.value();
         if (vector.hidden()) {
-            output.line(post + " at " + Labels.of(answer) + ": count hidden");
+            output.line(post + " at " + answer.label() + ": count hidden");
             return;
         }
         String raw = vector.raw() == vector.count() ? "" : " (the sum is " + vector.raw() + ")";
-        output.line(post + " at " + Labels.of(answer) + ": " + Text.count(vector.count(), "like") + raw);
+        output.line(post + " at " + answer.label() + ": " + Text.count(vector.count(), "like") + raw);
         Table table = new Table("  REGION", "REPLICA", "LIKES", "UNLIKES", "NET", "");
         vector.columns()
                 .forEach((replica, column) -> table.row(

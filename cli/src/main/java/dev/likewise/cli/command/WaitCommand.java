@@ -2,23 +2,22 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
-import dev.likewise.node.api.NodeView.ShardDigest;
-import java.util.HashSet;
-import java.util.function.Function;
 import dev.likewise.cli.client.Unreachable;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.net.URI;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.node.api.NodeView.Digests;
+import dev.likewise.node.api.NodeView.ShardDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,14 +44,13 @@ public final class WaitCommand extends ClientCommand {
     }
 
     @Override
-    int run(Output output) {
-        List<AdminClient> nodes = client.adminClients(shell, output::detail);
+    protected int run(Output output) {
+        List<AdminClient> nodes = adminClients();
         if (nodes.size() < 2) {
             throw Failure.usage("wait --converged needs two nodes or more: give --admin once for each");
         }
-        Polling polling = new Polling(shell.time(), client.timeoutOr(TIMEOUT));
+        Polling polling = new Polling(shell.time(), timeoutOr(TIMEOUT));
         Comparison comparison = polling.until(Comparison::isEqual, () -> Comparison.of(digests(nodes)));
-        nodes.forEach(AdminClient::close);
         if (output.isJson()) {
             output.json(comparison.json(polling.waited()));
         } else {
@@ -61,28 +59,11 @@ public final class WaitCommand extends ClientCommand {
         return comparison.isEqual() ? ExitCode.OK : ExitCode.NO;
     }
 
-    /** The digests of all shards, by replica, in the order of the nodes. */
-    private static Map<String, List<ShardDigest>> digests(List<AdminClient> nodes) {
-        Map<String, List<ShardDigest>> digests = new LinkedHashMap<>();
-        List<Unreachable> unreachable = new ArrayList<>();
-        Map<String, URI> seen = new HashMap<>();
-        for (AdminClient node : nodes) {
-            try {
-                Answer<List<ShardDigest>> answer = node.digests();
-                String replica = answer.body().text("replica");
-                URI before = seen.put(replica, node.url());
-                if (before != null) {
-                    throw Labels.sameNode(before, node.url(), replica);
-                }
-                digests.put(replica, answer.value());
-            } catch (Unreachable e) {
-                unreachable.add(e);
-            }
-        }
-        if (!unreachable.isEmpty()) {
-            throw Unreachable.all(unreachable);
-        }
-        return digests;
+    /** The digests of all shards, in the order of the nodes. */
+    private static List<Digests> digests(List<AdminClient> nodes) {
+        List<Answer<Digests>> answers = Unreachable.callAll(nodes, AdminClient::digests);
+        Answer.requireDistinct(answers, answer -> answer.value().replica());
+        return answers.stream().map(Answer::value).toList();
     }
 
     /**
@@ -101,20 +82,31 @@ public final class WaitCommand extends ClientCommand {
          */
         private record Difference(int shard, String what, List<String> values) {}
 
-        static Comparison of(Map<String, List<ShardDigest>> digests) {
-            List<List<ShardDigest>> nodes = List.copyOf(digests.values());
+        static Comparison of(List<Digests> digests) {
+            List<List<ShardDigest>> nodes =
+                    digests.stream().map(Digests::shards).toList();
             List<ShardDigest> first = nodes.get(0);
             List<Difference> differences = new ArrayList<>();
             compare(differences, 0, "how many", nodes, shards -> "" + shards.size());
             if (differences.isEmpty()) {
                 for (int i = 0; i < first.size(); i++) {
                     int shard = i;
-                    compare(differences, shard, "edges", nodes, shards -> shards.get(shard).edges());
-                    compare(differences, shard, "columns", nodes, shards -> shards.get(shard).columns());
+                    compare(
+                            differences,
+                            shard,
+                            "edges",
+                            nodes,
+                            shards -> shards.get(shard).edges());
+                    compare(
+                            differences,
+                            shard,
+                            "columns",
+                            nodes,
+                            shards -> shards.get(shard).columns());
                 }
             }
             return new Comparison(
-                    List.copyOf(digests.keySet()),
+                    digests.stream().map(Digests::replica).toList(),
                     first.size(),
                     first.stream().mapToLong(ShardDigest::registers).sum(),
                     differences);
@@ -160,7 +152,7 @@ public final class WaitCommand extends ClientCommand {
         }
 
         void print(Output output, Duration waited) {
-            String seconds = Text.seconds(waited.toMillis() / 1e3);
+            String seconds = Text.seconds(waited);
             if (isEqual()) {
                 output.verdict(
                         true,

@@ -1,15 +1,29 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.log.Logs;
-import dev.likewise.cli.output.Output;
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.TapAnswer;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.local.LocalCluster.LocalNode;
+import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.cli.shell.Time;
+import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code likewise demo}. */
 @Command(
@@ -18,29 +32,25 @@ import picocli.CommandLine.Mixin;
                 "Twenty seconds: three regions in this process, a cut, double taps on both sides, a heal, and a verdict"
                         + " by a ledger of what was acknowledged. Exit code 0 if all regions are right, else 1.",
         footer = {"", "Examples:", "  likewise demo", "  likewise demo --json"})
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends BaseCommand {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
+
+    /** The least time for each of the four acts, so that a reader can follow. */
     private static final Duration ACT = Duration.ofMillis(4_500);
 
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
-
     public DemoCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         long start = shell.time().nanos();
-        try (Logs logs = Logging.inBackground(output.isVerbose());
+        try (Logs logs = Logs.inBackground(output.isVerbose());
                 LocalCluster cluster = new LocalCluster(null)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
             cluster.start(REGIONS, "127.0.0.1", false, new Ports(0), shell.time());
-            try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start, ACT)) {
+            try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start)) {
                 DemoVerdict verdict = play.play();
                 if (output.isJson()) {
                     output.json(verdict.json());
@@ -49,6 +59,276 @@ public final class DemoCommand implements Callable<Integer> {
                 }
                 return verdict.isRight() ? ExitCode.OK : ExitCode.NO;
             }
+        }
+    }
+
+    /** What happens in the demo, act by act, through the same ports that anybody would use. */
+    private static final class DemoPlay implements AutoCloseable {
+        static final String POST = "sunrise";
+
+        private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+        private static final Duration HEAL_TIME_MAX = Duration.ofSeconds(15);
+        private static final Duration LOOK = Duration.ofMillis(50);
+
+        private final List<LocalNode> nodes;
+        private final List<NodeClient> clients;
+        private final Output output;
+        private final Time time;
+        private final long start;
+        private int actsShown;
+        private final DemoHistory history = new DemoHistory();
+
+        /**
+         * @param nodes three; the second is cut off
+         * @param start when the demo began, by the time given
+         */
+        DemoPlay(List<LocalNode> nodes, Output output, Time time, long start) {
+            this.nodes = nodes;
+            this.clients = nodes.stream()
+                    .map(node -> new NodeClient(URI.create(node.http()), CALL_TIMEOUT, output::detail))
+                    .toList();
+            this.output = output;
+            this.time = time;
+            this.start = start;
+        }
+
+        DemoVerdict play() {
+            say("1. Three regions, one post: 60 people like it, each in their own region; a few tap twice.");
+            for (int i = 0; i < 60; i++) {
+                tap(i % 3, person(i), true);
+                if (i % 10 == 0) {
+                    tap(i % 3, person(i), true);
+                }
+            }
+            awaitAgreement();
+            show();
+
+            String cutOff = nodes.get(1).region();
+            say("2. " + cutOff + " is cut off from the others.");
+            links(true);
+            show();
+
+            say(
+                    "3. Both sides go on. 20 people whose first try seemed to hang tap again on the other side of the cut,");
+            say("   10 take their like back on both sides, 10 like here and change their minds there.");
+            for (int i = 100; i < 120; i++) {
+                tap(0, person(i), true);
+                tap(1, person(i), true);
+            }
+            for (int i = 0; i < 10; i++) {
+                tap(1, person(i), false);
+                tap(2, person(i), false);
+            }
+            for (int i = 200; i < 210; i++) {
+                tap(1, person(i), true);
+                tap(2, person(i), true);
+                tap(2, person(i), false);
+            }
+            show();
+
+            say("4. The cut heals.");
+            links(false);
+            Duration took = awaitAgreement();
+            say("   " + Text.seconds(took) + " later:");
+            show();
+            return verdict(took);
+        }
+
+        private static String person(int number) {
+            return "person-" + number;
+        }
+
+        private void tap(int region, String user, boolean like) {
+            history.acknowledged(
+                    user,
+                    like,
+                    clients.get(region).tap(Who.user(user), POST, like, false).value());
+        }
+
+        private void links(boolean cut) {
+            try (AdminClient admin =
+                    new AdminClient(URI.create(nodes.get(1).admin()), Who.ANONYMOUS, CALL_TIMEOUT, output::detail)) {
+                for (LocalNode other : List.of(nodes.get(0), nodes.get(2))) {
+                    if (cut) {
+                        admin.putLink(other.region(), Map.of("direction", "both", "state", "cut"));
+                    } else {
+                        admin.healLink(other.region());
+                    }
+                }
+            }
+        }
+
+        /** Waits until all regions show what the ledger says; gives up after a while, and the verdict will tell. */
+        private Duration awaitAgreement() {
+            long start = time.nanos();
+            long expected = history.likers().size();
+            while (!counts().values().stream().allMatch(count -> count == expected)
+                    && time.nanos() - start < HEAL_TIME_MAX.toNanos()) {
+                time.pause(LOOK);
+            }
+            return Duration.ofNanos(time.nanos() - start);
+        }
+
+        private Map<String, Long> counts() {
+            Map<String, Long> counts = new LinkedHashMap<>();
+            for (int i = 0; i < nodes.size(); i++) {
+                counts.put(
+                        nodes.get(i).region(),
+                        clients.get(i)
+                                .counts(Who.ANONYMOUS, List.of(POST))
+                                .value()
+                                .get(POST)
+                                .count());
+            }
+            return counts;
+        }
+
+        private void show() {
+            say("   "
+                    + counts().entrySet().stream()
+                            .map(count -> count.getKey() + " " + count.getValue())
+                            .collect(Collectors.joining("   ")));
+            actsShown++;
+            long left = start + actsShown * ACT.toNanos() - time.nanos();
+            if (left > 0) {
+                time.pause(Duration.ofNanos(left));
+            }
+        }
+
+        private void say(String line) {
+            if (!output.isJson() && !output.isQuiet()) {
+                output.line(line);
+            }
+        }
+
+        private static boolean likes(NodeClient client, String user) {
+            return client.liked(Who.user(user), List.of(POST)).value().get(POST);
+        }
+
+        private DemoVerdict verdict(Duration healTime) {
+            List<Long> wrongMembers = new ArrayList<>();
+            Set<String> likers = history.likers();
+            for (NodeClient client : clients) {
+                wrongMembers.add(history.users().stream()
+                        .filter(user -> likers.contains(user) != likes(client, user))
+                        .count());
+            }
+            return new DemoVerdict(counts(), wrongMembers, likers.size(), history.plain(), history.taps(), healTime);
+        }
+
+        @Override
+        public void close() {
+            clients.forEach(NodeClient::close);
+        }
+    }
+
+    /**
+     * The demo's own book of acknowledged taps on one post, from which its verdict comes; no count of any node goes in.
+     *
+     * <p>Beside it, what a plain PN counter would say: one that counts each tap where it is taken, if it changes what is known
+     * there, and never looks back.
+     */
+    static final class DemoHistory {
+        /** A user's last tap. Versions are ordered as texts. */
+        private record Last(String version, boolean liked) {}
+
+        private final Map<String, Last> lastByUser = new TreeMap<>();
+        private long taps;
+        private long plain;
+
+        void acknowledged(String user, boolean like, TapAnswer answer) {
+            taps++;
+            if (answer.changed()) {
+                plain += like ? 1 : -1;
+            }
+            lastByUser.merge(
+                    user,
+                    new Last(answer.version(), like),
+                    (before, now) -> before.version().compareTo(now.version()) < 0 ? now : before);
+        }
+
+        long taps() {
+            return taps;
+        }
+
+        /** What a plain PN counter would say in every region once all have heard of all. */
+        long plain() {
+            return plain;
+        }
+
+        Set<String> users() {
+            return lastByUser.keySet();
+        }
+
+        /** Who likes the post, by each user's last tap. */
+        Set<String> likers() {
+            Set<String> likers = new TreeSet<>();
+            lastByUser.forEach((user, last) -> {
+                if (last.liked()) {
+                    likers.add(user);
+                }
+            });
+            return likers;
+        }
+    }
+
+    /**
+     * How the demo came out.
+     *
+     * @param counts what each region shows in the end
+     * @param wrongMembers in how many people each region is wrong, in the same order
+     * @param expected what the ledger says
+     * @param plain what a plain PN counter would say
+     * @param taps acknowledged
+     * @param healTime from the heal until all regions showed the same
+     */
+    record DemoVerdict(
+            Map<String, Long> counts,
+            List<Long> wrongMembers,
+            long expected,
+            long plain,
+            long taps,
+            Duration healTime) {
+        boolean isRight() {
+            return counts.values().stream().allMatch(count -> count == expected)
+                    && wrongMembers.stream().allMatch(wrong -> wrong == 0);
+        }
+
+        Map<String, Object> json() {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("right", isRight());
+            json.put("taps", taps);
+            json.put("expected", expected);
+            json.put("regions", counts);
+            json.put(
+                    "wrong_members",
+                    wrongMembers.stream().mapToLong(Long::longValue).sum());
+            json.put("plain_pn_counter", plain);
+            json.put("heal_ms", healTime.toMillis());
+            return json;
+        }
+
+        void print(Output output) {
+            Table table = new Table("WHO", "LIKES", "");
+            table.row("the ledger of " + taps + " acknowledged taps", expected, "people, each by their last tap");
+            counts.forEach(
+                    (region, count) -> table.row(region + " says", count, count == expected ? "right" : off(count)));
+            table.row("a plain PN counter would say", plain, plain == expected ? "right" : off(plain) + ", for ever");
+            output.line("");
+            output.table(table);
+            output.line("");
+            long wrong = wrongMembers.stream().mapToLong(Long::longValue).sum();
+            output.verdict(
+                    isRight(),
+                    isRight()
+                            ? "right: every region counts exactly the people who like it, " + Text.seconds(healTime)
+                                    + " after the heal"
+                            : "wrong: a region's count or " + Text.count(wrong, "member")
+                                    + " is not what the ledger says");
+        }
+
+        private String off(long count) {
+            return "wrong by " + (count > expected ? "+" : "\u2212") + Math.abs(count - expected);
         }
     }
 }

@@ -1,22 +1,30 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.log.Logs;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Unreachable;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.local.LocalCluster.LocalNode;
+import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.node.api.Faults.LinkFault;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise dev}. */
@@ -34,17 +42,18 @@ import picocli.CommandLine.Option;
             "  likewise dev --regions us,eu --port 0 --quiet-start",
             "  likewise dev --wan --data ./dev-data"
         })
-public final class DevCommand implements Callable<Integer> {
+public final class DevCommand extends BaseCommand {
     private static final int REGIONS_MAX = 16;
+
+    /** Milliseconds one way, half of the usual round trips between data centres on these continents. */
+    private static final Map<String, Long> ONE_WAY_MILLIS = Map.of("eu us", 40L, "ap us", 75L, "ap eu", 110L);
+
+    private static final long ONE_WAY_DEFAULT_MILLIS = 60;
+
     /** A node's name is its region's and two characters more, of 32. */
     private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,30}");
     /** The made-up likes go on during the cut, so there is something to watch. */
     private static final String POST = "dev-sunrise";
-
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
 
     @Option(
             names = "--regions",
@@ -90,20 +99,19 @@ public final class DevCommand implements Callable<Integer> {
     boolean quietStart;
 
     public DevCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         check();
-        try (Logs logs = Logging.inBackground(output.isVerbose());
+        try (Logs logs = Logs.inBackground(output.isVerbose());
                 LocalCluster cluster = new LocalCluster(data)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
             cluster.start(regions, bind, insecure, Ports.of(port, regions.size()), shell.time());
             if (wideArea) {
-                WideArea.apply(cluster.nodes());
+                addWideAreaDelays(cluster.nodes());
             }
             run(cluster.nodes(), output);
         }
@@ -111,17 +119,12 @@ public final class DevCommand implements Callable<Integer> {
     }
 
     private void run(List<LocalNode> nodes, Output output) {
-        Trickle trickle = quietStart ? null : new Trickle(nodes, shell.time());
-        try {
+        try (Trickle trickle = quietStart ? null : new Trickle(nodes, shell.time())) {
             if (trickle != null) {
                 shell.stop().onStop(trickle::close);
             }
             announce(nodes, output);
             shell.stop().await();
-        } finally {
-            if (trickle != null) {
-                trickle.close();
-            }
         }
     }
 
@@ -131,12 +134,7 @@ public final class DevCommand implements Callable<Integer> {
             return;
         }
         Table table = new Table("REGION", "NODE", "HTTP", "ADMIN", "GOSSIP");
-        nodes.forEach(node -> table.row(
-                node.region(),
-                node.name(),
-                node.http(),
-                node.admin(),
-                Nodes.text(node.node().gossipAddress())));
+        nodes.forEach(node -> table.row(node.region(), node.name(), node.http(), node.admin(), node.gossip()));
         output.table(table);
         output.line("");
         linesToCopy(nodes).forEach(output::line);
@@ -172,7 +170,7 @@ public final class DevCommand implements Callable<Integer> {
         json.put("node", node.name());
         json.put("http", node.http());
         json.put("admin", node.admin());
-        json.put("gossip", Nodes.text(node.node().gossipAddress()));
+        json.put("gossip", node.gossip());
         return json;
     }
 
@@ -190,6 +188,75 @@ public final class DevCommand implements Callable<Integer> {
         }
         if (nodesPerRegion != 1) {
             throw Failure.usage("--nodes: " + nodesPerRegion + " (expected: 1, this version has one node a region)");
+        }
+    }
+
+    private static void addWideAreaDelays(List<LocalNode> nodes) {
+        for (LocalNode from : nodes) {
+            for (LocalNode to : nodes) {
+                if (!from.equals(to)) {
+                    from.node()
+                            .faults()
+                            .orElseThrow()
+                            .putLinkFault(to.region(), delay(oneWayMillis(from.region(), to.region())));
+                }
+            }
+        }
+    }
+
+    static long oneWayMillis(String a, String b) {
+        String pair = a.compareTo(b) < 0 ? a + " " + b : b + " " + a;
+        return ONE_WAY_MILLIS.getOrDefault(pair, ONE_WAY_DEFAULT_MILLIS);
+    }
+
+    /** On what goes out, since both sides of a link have one. */
+    private static LinkFault delay(long millis) {
+        return new LinkFault(LinkFault.Direction.OUT, false, millis, millis / 10, 0, 0, 0);
+    }
+
+    /** A few made-up likes a second, so that there is something to see. */
+    private static final class Trickle implements AutoCloseable {
+        private static final List<String> POSTS = List.of("dev-sunrise", "dev-cats", "dev-release", "dev-lunch");
+        private static final int USERS = 500;
+        private static final int PAUSE_MILLIS_MAX = 600;
+        private static final int LIKES_OF_TEN = 9;
+
+        private final List<NodeClient> nodes;
+        private final Time time;
+        private final SplittableRandom random = new SplittableRandom();
+        private final Thread thread = new Thread(this::run, "trickle");
+
+        Trickle(List<LocalNode> nodes, Time time) {
+            this.nodes = nodes.stream()
+                    .map(node -> new NodeClient(URI.create(node.http()), Duration.ofSeconds(2), call -> {}))
+                    .toList();
+            this.time = time;
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        private void run() {
+            while (!Thread.currentThread().isInterrupted()) {
+                try {
+                    tap();
+                } catch (Unreachable | Refused e) {
+                    // the nodes are stopping, or busy with something that matters more
+                }
+                time.pause(Duration.ofMillis(random.nextInt(1, PAUSE_MILLIS_MAX)));
+            }
+        }
+
+        private void tap() {
+            NodeClient node = nodes.get(random.nextInt(nodes.size()));
+            // The smaller of two draws: earlier posts are liked more.
+            String post = POSTS.get(Math.min(random.nextInt(POSTS.size()), random.nextInt(POSTS.size())));
+            Who who = Who.user("dev-user-" + random.nextInt(USERS));
+            node.tap(who, post, random.nextInt(10) < LIKES_OF_TEN, false);
+        }
+
+        @Override
+        public void close() {
+            thread.interrupt();
         }
     }
 }

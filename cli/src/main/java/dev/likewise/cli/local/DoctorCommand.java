@@ -1,21 +1,15 @@
 package dev.likewise.cli.local;
 
 import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.command.ClientOptions;
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.doctor.ClockCheck;
-import dev.likewise.cli.doctor.DiskCheck;
-import dev.likewise.cli.doctor.Finding;
-import dev.likewise.cli.doctor.Finding.Level;
-import dev.likewise.cli.doctor.JavaCheck;
-import dev.likewise.cli.doctor.LimitsCheck;
-import dev.likewise.cli.doctor.PortsCheck;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
+import dev.likewise.cli.command.ClientCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.node.disk.DataInspection;
+import dev.likewise.node.disk.DataInspection.Mark;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -23,9 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise doctor}. */
@@ -46,16 +38,8 @@ import picocli.CommandLine.Option;
             "  likewise doctor --admin http://127.0.0.1:7080",
             "  likewise doctor --ports 8080,7080 --json"
         })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends ClientCommand {
     private static final int PORT_MAX = 65_535;
-
-    private final Shell shell;
-
-    @Mixin
-    ClientOptions client;
-
-    @Mixin
-    OutputOptions outputOptions;
 
     @Option(names = "--data", paramLabel = "DIR", description = "A node's data directory, or where one is to be.")
     Path data;
@@ -69,23 +53,22 @@ public final class DoctorCommand implements Callable<Integer> {
     List<Integer> ports = new ArrayList<>();
 
     public DoctorCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
+    protected int run(Output output) {
         for (int port : ports) {
             if (port < 1 || port > PORT_MAX) {
                 throw Failure.usage("--ports: " + port + " (expected: 1 to " + PORT_MAX + ")");
             }
         }
         List<Finding> findings = findings();
-        boolean well = findings.stream().noneMatch(finding -> finding.level() == Level.WRONG);
-        Output output = outputOptions.output(shell);
+        boolean well = findings.stream().noneMatch(finding -> finding.level() == Finding.Level.WRONG);
         if (output.isJson()) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("well", well);
-            json.put("findings", findings.stream().map(DoctorCommand::json).toList());
+            json.put("findings", findings);
             output.json(json);
         } else {
             print(output, findings, well);
@@ -96,17 +79,13 @@ public final class DoctorCommand implements Callable<Integer> {
     private List<Finding> findings() {
         Clock clock = Clock.systemUTC();
         List<Finding> findings = new ArrayList<>();
-        findings.add(JavaCheck.here());
-        ports.stream().distinct().forEach(port -> findings.add(PortsCheck.of(port)));
-        findings.add(LimitsCheck.here());
-        findings.add(ClockCheck.alone(clock));
-        client.givenUrls(shell).forEach(url -> findings.add(ClockCheck.against(url, client.trust(shell), clock)));
-        for (AdminClient node : client.givenAdmins(shell)) {
-            try (node) {
-                findings.addAll(warnings(node));
-            }
-        }
-        findings.addAll(DiskCheck.of(data == null ? Path.of(System.getProperty("java.io.tmpdir")) : data));
+        findings.add(MachineChecks.java());
+        ports.stream().distinct().forEach(port -> findings.add(MachineChecks.port(port)));
+        findings.add(MachineChecks.openFiles());
+        findings.add(MachineChecks.clock(clock));
+        givenUrls().forEach(url -> findings.add(MachineChecks.clockAgainst(url, trust(), clock)));
+        givenAdmins().forEach(node -> findings.addAll(warnings(node)));
+        findings.addAll(MachineChecks.disk(data == null ? Path.of(System.getProperty("java.io.tmpdir")) : data));
         if (data != null) {
             findings.addAll(DataCheck.of(data));
         }
@@ -131,7 +110,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private static void print(Output output, List<Finding> findings, boolean well) {
         Table table = new Table("", "", "");
         for (Finding finding : findings) {
-            if (!output.isQuiet() || finding.level() == Level.WRONG) {
+            if (!output.isQuiet() || finding.level() == Finding.Level.WRONG) {
                 table.row(name(finding), finding.check(), finding.found());
                 if (!finding.remedy().isEmpty()) {
                     table.row("", "", "→ " + finding.remedy());
@@ -140,7 +119,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         output.table(table);
         long wrong = findings.stream()
-                .filter(finding -> finding.level() == Level.WRONG)
+                .filter(finding -> finding.level() == Finding.Level.WRONG)
                 .count();
         output.verdict(
                 well,
@@ -151,12 +130,141 @@ public final class DoctorCommand implements Callable<Integer> {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, Object> json(Finding finding) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("check", finding.check());
-        json.put("level", name(finding));
-        json.put("found", finding.found());
-        json.put("remedy", finding.remedy());
-        return json;
+    /**
+     * What one look has shown.
+     *
+     * @param check what was looked at
+     * @param level how bad it is
+     * @param found what is there
+     * @param remedy what to do; empty where nothing has to be done
+     */
+    record Finding(String check, Level level, String found, String remedy) {
+        /** How bad a finding is. */
+        enum Level {
+            /** As it should be. */
+            OK,
+            /** Worth knowing; nothing fails for it. */
+            NOTE,
+            /** Something will not work. */
+            WRONG
+        }
+
+        static Finding ok(String check, String found) {
+            return new Finding(check, Level.OK, found, "");
+        }
+
+        static Finding note(String check, String found, String remedy) {
+            return new Finding(check, Level.NOTE, found, remedy);
+        }
+
+        static Finding wrong(String check, String found, String remedy) {
+            return new Finding(check, Level.WRONG, found, remedy);
+        }
+    }
+
+    /** What {@code likewise doctor} says of a data directory. Changes nothing there. */
+    private static final class DataCheck {
+        private static final String CHECK = "data";
+
+        private DataCheck() {}
+
+        static List<Finding> of(Path directory) {
+            DataInspection inspection = DataInspection.of(directory);
+            List<Finding> findings = new ArrayList<>();
+            switch (inspection.state()) {
+                case MISSING ->
+                    findings.add(Finding.ok(CHECK, directory + " is not there: a node that is started there makes it"));
+                case NO_DIRECTORY ->
+                    findings.add(Finding.wrong(CHECK, directory + " is no directory", "name a directory with --data"));
+                case EMPTY -> findings.add(empty(directory, inspection));
+                case STORE -> addStore(findings, directory, inspection);
+            }
+            inspection.marks().forEach(mark -> findings.add(mark(mark, directory)));
+            return findings;
+        }
+
+        private static Finding empty(Path directory, DataInspection inspection) {
+            if (inspection.unreadable().isPresent()) {
+                return Finding.wrong(
+                        CHECK,
+                        directory + " cannot be read ("
+                                + inspection.unreadable().get() + ")",
+                        "see to its owner and the disk");
+            }
+            return inspection.others().isEmpty()
+                    ? Finding.ok(CHECK, directory + " is empty: start a node there with --found or --peer")
+                    : Finding.wrong(
+                            CHECK,
+                            directory + " holds no store, but '"
+                                    + inspection.others().get(0) + "'",
+                            "name an empty directory, or the one that the node had before");
+        }
+
+        private static void addStore(List<Finding> findings, Path directory, DataInspection inspection) {
+            if (inspection.holder().isPresent()) {
+                long process = inspection.holder().getAsLong();
+                findings.add(Finding.note(
+                        "lock",
+                        "in use by " + (process > 0 ? "process " + process : "another process"),
+                        "stop that one before you start a node there; if it is the node, all is well"));
+            } else {
+                findings.add(Finding.ok("lock", "nobody has the store open"));
+            }
+            if (inspection.store().isPresent()) {
+                DataInspection.Store store = inspection.store().get();
+                findings.add(Finding.ok(
+                        CHECK,
+                        directory + " is of " + store.replica() + " in cluster " + store.cluster() + ", "
+                                + store.shards() + " shards, spread " + store.spread()));
+            } else if (inspection.holder().isPresent()) {
+                findings.add(Finding.note(
+                        CHECK, directory + " cannot be read while it is written to", "ask again in a moment"));
+            } else {
+                findings.add(Finding.wrong(
+                        CHECK,
+                        inspection.unreadable().orElse(directory + " cannot be read"),
+                        "see docs/operations.md, 'A disk is lost', before you do anything else"));
+            }
+        }
+
+        private static Finding mark(Mark mark, Path directory) {
+            return switch (mark) {
+                case JOINING ->
+                    Finding.note(
+                            "joining",
+                            "the node has not yet what its cluster has",
+                            "run it, with a peer that is reachable");
+                case STARTING_OVER ->
+                    Finding.note(
+                            "starting-over",
+                            "the next start goes on as another replica",
+                            "start the node: it sees to it");
+                case RESTORING ->
+                    Finding.wrong(
+                            "restoring",
+                            "a restore has not come to its end, and no node starts here",
+                            "run 'likewise restore' again");
+                case UNSENT ->
+                    Finding.note(
+                            "unsent",
+                            "taps of an earlier life are still to be taken again",
+                            "run the node until it has");
+                case SET_ASIDE ->
+                    Finding.note(
+                            "set-aside",
+                            "stores of earlier lives are kept and take room",
+                            "see 'likewise salvage --data " + directory + "'");
+                case STORE_UNFINISHED ->
+                    Finding.note(
+                            "db.new",
+                            "a start was cut off while it made the store",
+                            "start the node: it makes it again");
+                case BACKUP_UNFINISHED ->
+                    Finding.note(
+                            "backup.new",
+                            "a backup is being made, or was cut off",
+                            "if none is being made, the next start of the node removes it");
+            };
+        }
     }
 }

@@ -1,12 +1,14 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.node.Node.LocalRegions;
-import dev.likewise.node.Node.StartException;
-import dev.likewise.node.config.NodeConfig;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.Node;
+import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.Node.StartException;
+import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.disk.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +43,7 @@ final class LocalCluster implements AutoCloseable {
         for (int k = 0; k < regions.size(); k++) {
             start(config(regions.get(k), bind, insecure, ports, k));
         }
-        nodes().forEach(node -> Nodes.awaitReady(node.node(), time));
+        nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
         awaitMeeting(time);
     }
 
@@ -49,20 +51,25 @@ final class LocalCluster implements AutoCloseable {
         if (!closed) {
             Node node = startOrSayWhy(config, nodes.isEmpty() ? Optional.of(regions) : Optional.empty());
             regions.add(config.region(), node);
-            nodes.add(LocalNode.of(config.region(), config.name(), node));
+            nodes.add(new LocalNode(
+                    config.region(),
+                    config.name(),
+                    node,
+                    NodeCommand.url(node.httpAddress()),
+                    NodeCommand.url(node.adminAddress()),
+                    NodeCommand.text(node.gossipAddress())));
         }
     }
 
     /** @param console what the node serves beside itself, for the console */
     private static Node startOrSayWhy(NodeConfig config, Optional<LocalRegions> console) {
         try {
-            return Nodes.start(config, console);
+            return NodeCommand.start(config, console);
         } catch (Failure e) {
             if (e.getCause() instanceof StartException why && why.isAddressInUse()) {
                 // Not the node's own advice: here addresses follow from one number.
                 String what = e.getMessage().replaceFirst(" \\(expected: .*", "");
-                throw new Failure(
-                        ExitCode.USAGE,
+                throw Failure.usage(
                         what + ": is another dev or node running? Choose another --port (HTTP has PORT and up, admin"
                                 + " PORT-1000, gossip PORT+1000), or 0 for free ones",
                         e);
@@ -72,9 +79,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private synchronized NodeConfig config(String region, String bind, boolean insecure, Ports ports, int k) {
-        String[] peers = nodes.stream()
-                .map(node -> Nodes.text(node.node().gossipAddress()))
-                .toArray(String[]::new);
+        String[] peers = nodes.stream().map(LocalNode::gossip).toArray(String[]::new);
         try {
             NodeConfig config = NodeConfig.of(
                             "dev", region, region + "-1", directory().resolve(region))
@@ -90,7 +95,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("peer", peers);
             return small(config);
         } catch (IllegalArgumentException e) {
-            throw new Failure(ExitCode.USAGE, e.getMessage(), e);
+            throw Failure.usage(e.getMessage(), e);
         }
     }
 
@@ -111,8 +116,7 @@ final class LocalCluster implements AutoCloseable {
             try {
                 temporary = Files.createTempDirectory("likewise-");
             } catch (IOException e) {
-                throw new Failure(
-                        ExitCode.USAGE, "cannot make a temporary directory (" + e + "): give one with --data", e);
+                throw Failure.usage("cannot make a temporary directory (" + e + "): give one with --data", e);
             }
         }
         return temporary;
@@ -132,7 +136,7 @@ final class LocalCluster implements AutoCloseable {
         List<LocalNode> all = nodes();
         return all.stream()
                 .allMatch(node -> node.node().view().peers().stream()
-                                .filter(peer -> peer.state().equals("up"))
+                                .filter(PeerStatus::isUp)
                                 .count()
                         >= all.size() - 1);
     }
@@ -148,8 +152,54 @@ final class LocalCluster implements AutoCloseable {
             closed = true;
             nodes.forEach(node -> node.node().close());
             if (temporary != null) {
-                Directories.remove(temporary);
+                try {
+                    Trees.remove(temporary);
+                } catch (IOException e) {
+                    // The rest stays in the temporary directory of the system.
+                }
             }
+        }
+    }
+
+    /**
+     * A node in this process.
+     *
+     * @param http its URL for clients
+     * @param admin its URL for operators
+     */
+    record LocalNode(String region, String name, Node node, String http, String admin, String gossip) {}
+
+    /**
+     * Where the nodes of one process listen: node k has HTTP {@code base + k}, admin {@code base − 1000 + k} and gossip
+     * {@code base + 1000 + k}; free ports where the base is 0.
+     *
+     * @param base of HTTP
+     */
+    record Ports(int base) {
+        private static final int APART = 1000;
+        private static final int PORT_MAX = 65_535;
+
+        /** @throws Failure if a port of one of so many nodes would be out of range */
+        static Ports of(int base, int nodes) {
+            int least = APART + 1;
+            int most = PORT_MAX - APART - nodes + 1;
+            if (base != 0 && (base < least || base > most)) {
+                throw Failure.usage(
+                        "--port: " + base + " (expected: " + least + " to " + most + ", or 0 for free ports)");
+            }
+            return new Ports(base);
+        }
+
+        int http(int node) {
+            return base == 0 ? 0 : base + node;
+        }
+
+        int admin(int node) {
+            return base == 0 ? 0 : base - APART + node;
+        }
+
+        int gossip(int node) {
+            return base == 0 ? 0 : base + APART + node;
         }
     }
 }

@@ -1,20 +1,25 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.node.config.NodeConfig;
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.log.Logs;
-import dev.likewise.cli.output.Output;
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Time;
 import dev.likewise.node.Node;
+import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.Node.StartException;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.store.StoreException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
@@ -47,13 +52,10 @@ import picocli.CommandLine.Unmatched;
             "  likewise node --config eu.properties --http 127.0.0.1:8081 --peer 127.0.0.1:9080",
             "  likewise node --config eu.properties --print-config"
         })
-public final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand extends BaseCommand {
     private static final String ADMIN_VARIABLE = "LIKEWISE_ADMIN";
 
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     @Option(names = "--print-config", description = "Show the settings that hold, secrets masked, and stop.")
     boolean printConfig;
@@ -62,12 +64,11 @@ public final class NodeCommand implements Callable<Integer> {
     List<String> settings = new ArrayList<>();
 
     public NodeCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         NodeConfig config = config();
         if (printConfig) {
             print(config, output);
@@ -79,9 +80,9 @@ public final class NodeCommand implements Callable<Integer> {
 
     private NodeConfig config() {
         try {
-            return NodeConfig.parse(NodeFlags.parse(settings), environment());
+            return NodeConfig.parse(flags(settings), environment());
         } catch (IllegalArgumentException e) {
-            throw new Failure(ExitCode.USAGE, e.getMessage() + ": see 'likewise node --help'", e);
+            throw Failure.usage(e.getMessage() + ": see 'likewise node --help'", e);
         }
     }
 
@@ -108,16 +109,12 @@ public final class NodeCommand implements Callable<Integer> {
     }
 
     private void run(NodeConfig config, Output output) {
-        try (Logs logs = Logging.of(config);
-                Node node = Nodes.start(config)) {
+        try (Logs logs = Logs.of(config);
+                Node node = start(config, Optional.empty())) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(node::close);
-            Nodes.awaitReady(node, shell.time());
-            if (output.isJson()) {
-                output.json(ready(node));
-            } else {
-                output.line("ready");
-            }
+            awaitReady(node, shell.time());
+            output.result(ready(node), "ready");
             shell.stop().await();
         }
     }
@@ -126,9 +123,71 @@ public final class NodeCommand implements Callable<Integer> {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ready", true);
         json.put("replica", node.view().self());
-        json.put("http", Nodes.url(node.httpAddress()));
-        json.put("admin", Nodes.url(node.adminAddress()));
-        json.put("gossip", Nodes.text(node.gossipAddress()));
+        json.put("http", url(node.httpAddress()));
+        json.put("admin", url(node.adminAddress()));
+        json.put("gossip", text(node.gossipAddress()));
         return json;
+    }
+
+    /**
+     * The values by name, in their order; none where a name stands alone.
+     *
+     * @throws Failure if a word belongs to no name
+     */
+    static Map<String, List<String>> flags(List<String> words) {
+        Map<String, List<String>> flags = new TreeMap<>();
+        String open = null;
+        for (String word : words) {
+            if (word.startsWith("--")) {
+                int equals = word.indexOf('=');
+                open = word.substring(2, equals < 0 ? word.length() : equals);
+                flags.computeIfAbsent(open, name -> new ArrayList<>());
+                if (equals >= 0) {
+                    flags.get(open).add(word.substring(equals + 1));
+                    open = null;
+                }
+            } else if (open == null) {
+                throw Failure.usage("'" + word + "' belongs to no setting: settings are given as --name value");
+            } else {
+                flags.get(open).add(word);
+                open = null;
+            }
+        }
+        return flags;
+    }
+
+    /**
+     * As {@link #start(NodeConfig)}.
+     *
+     * @param console the nodes that this one serves beside itself, with the console; none as a rule
+     */
+    static Node start(NodeConfig config, Optional<LocalRegions> console) {
+        try {
+            return console.isPresent() ? Node.start(config, console.get()) : Node.start(config);
+        } catch (StartException e) {
+            throw Failure.usage(e.getMessage(), e);
+        } catch (StoreException e) {
+            throw new Failure(
+                    ExitCode.BUG, "the disk under " + config.data() + " fails (" + e.getMessage() + "): check it", e);
+        }
+    }
+
+    /** Waits until a node takes reads and writes; a newcomer first fetches what its cluster has. */
+    static void awaitReady(Node node, Time time) {
+        while (node.view().notReady().isPresent() && !Thread.currentThread().isInterrupted()) {
+            time.pause(PAUSE);
+        }
+    }
+
+    static String url(InetSocketAddress address) {
+        return "http://" + text(address);
+    }
+
+    /** {@code host:port} as one on this machine can use it. */
+    static String text(InetSocketAddress address) {
+        String host = address.getAddress().isAnyLocalAddress()
+                ? "127.0.0.1"
+                : address.getAddress().getHostAddress();
+        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 }

@@ -1,11 +1,11 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.command.Confirmation;
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.disk.Restore;
 import dev.likewise.node.disk.Restore.Restorable;
 import dev.likewise.node.disk.Restore.Restored;
@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,13 +33,8 @@ import picocli.CommandLine.Parameters;
             "  likewise restore eu-2026-11-29 --backup-dir /var/backups --data /var/lib/likewise --dry-run",
             "  likewise restore /mnt/copied/eu-2026-11-29 --data /var/lib/likewise --only-member --yes"
         })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends BaseCommand {
     private static final String BACKUP_DIR_VARIABLE = "LIKEWISE_BACKUP_DIR";
-
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
 
     @Parameters(
             paramLabel = "NAME|DIR",
@@ -74,20 +68,19 @@ public final class RestoreCommand implements Callable<Integer> {
     Confirmation confirmation;
 
     public RestoreCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         Path backup = backup();
-        Restorable restorable = OnDisk.call(() -> new Restore(backup, data, false).outlook());
+        Restorable restorable = new Restore(backup, data, false).outlook();
         if (confirmation.isDryRun()) {
             say(output, restorable);
             return ExitCode.OK;
         }
         confirmation.require(shell, words(restorable), "yes", "nothing is restored");
-        Restored restored = OnDisk.call(() -> new Restore(backup, data, onlyMember).run());
+        Restored restored = new Restore(backup, data, onlyMember).run();
         if (output.isJson()) {
             output.json(json(restored));
         } else {
@@ -114,18 +107,14 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void say(Output output, Restorable restorable) {
-        if (output.isJson()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("replica", restorable.replica().toString());
-            json.put("at", restorable.at().toString());
-            json.put("bytes", restorable.bytes());
-            json.put("data", data.toString());
-            json.put("only_member", onlyMember);
-            json.put("dry_run", true);
-            output.json(json);
-        } else {
-            output.line(words(restorable));
-        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("replica", restorable.replica().toString());
+        json.put("at", restorable.at().toString());
+        json.put("bytes", restorable.bytes());
+        json.put("data", data.toString());
+        json.put("only_member", onlyMember);
+        json.put("dry_run", true);
+        output.result(json, words(restorable));
     }
 
     private Map<String, Object> json(Restored restored) {

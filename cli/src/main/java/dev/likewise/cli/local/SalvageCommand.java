@@ -1,13 +1,13 @@
 package dev.likewise.cli.local;
 
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.command.Confirmation;
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.output.Output;
-import dev.likewise.cli.output.Table;
-import dev.likewise.cli.output.Text;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import dev.likewise.node.disk.SetAside;
 import dev.likewise.node.disk.SetAside.Report;
 import java.nio.file.Path;
@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,11 +34,7 @@ import picocli.CommandLine.Parameters;
             "  likewise salvage /var/lib/likewise --json",
             "  likewise salvage /var/lib/likewise --remove homq35v4xu1s4cjc1t34n3b --dry-run"
         })
-public final class SalvageCommand implements Callable<Integer> {
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
+public final class SalvageCommand extends BaseCommand {
 
     @Parameters(paramLabel = "DIR", arity = "0..1", description = "The node's data directory.")
     Path directory;
@@ -57,21 +52,20 @@ public final class SalvageCommand implements Callable<Integer> {
     Confirmation confirmation;
 
     public SalvageCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         if ((directory == null) == (data == null)) {
             throw Failure.usage(
                     "DIR: " + (data == null ? "missing" : "given twice") + " (expected: a data directory, once)");
         }
         data = data == null ? directory : data;
         if (remove == null) {
-            list(output, OnDisk.call(() -> SetAside.all(data)));
+            list(output, SetAside.all(data));
         } else {
-            remove(output, OnDisk.call(() -> SetAside.removable(data, remove)));
+            remove(output, SetAside.removable(data, remove));
         }
         return ExitCode.OK;
     }
@@ -144,14 +138,10 @@ public final class SalvageCommand implements Callable<Integer> {
             return;
         }
         confirmation.require(shell, words(one), one.incarnation(), "nothing is removed");
-        OnDisk.run(() -> SetAside.remove(data, one.incarnation()));
-        if (output.isJson()) {
-            Map<String, Object> json = json(one);
-            json.put("removed", true);
-            output.json(json);
-        } else {
-            output.line("removed " + name(one) + ": " + Text.bytes(one.bytes()));
-        }
+        SetAside.remove(data, one.incarnation());
+        Map<String, Object> json = json(one);
+        json.put("removed", true);
+        output.result(json, "removed " + name(one) + ": " + Text.bytes(one.bytes()));
     }
 
     private static String name(SetAside one) {
@@ -164,12 +154,8 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private void sayWhatWouldGo(Output output, SetAside one) {
-        if (output.isJson()) {
-            Map<String, Object> json = json(one);
-            json.put("dry_run", true);
-            output.json(json);
-        } else {
-            output.line(words(one));
-        }
+        Map<String, Object> json = json(one);
+        json.put("dry_run", true);
+        output.result(json, words(one));
     }
 }

@@ -1,10 +1,9 @@
 package dev.likewise.cli.local;
 
-import dev.likewise.cli.command.Durations;
-import dev.likewise.cli.command.OutputOptions;
-import dev.likewise.cli.output.Output;
+import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.node.http.auth.DevelopmentToken;
 import dev.likewise.node.http.auth.KeyFileException;
@@ -16,9 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise token}. */
@@ -34,11 +31,7 @@ import picocli.CommandLine.Option;
             "  likewise token --user ops --scope inspect --scope likers:read --ttl 15m --secret-file secret",
             "  likewise token --user u1 --secret-file secret --issuer https://id.example --audience likes"
         })
-public final class TokenCommand implements Callable<Integer> {
-    private final Shell shell;
-
-    @Mixin
-    OutputOptions outputOptions;
+public final class TokenCommand extends BaseCommand {
 
     @Option(names = "--user", paramLabel = "USER", required = true, description = "Whom the token stands for.")
     String user;
@@ -60,7 +53,6 @@ public final class TokenCommand implements Callable<Integer> {
             names = "--ttl",
             paramLabel = "TIME",
             defaultValue = "1h",
-            converter = Durations.Converter.class,
             description = "How long it is good, like 15m or 8h (default: 1h).")
     Duration ttl;
 
@@ -71,12 +63,11 @@ public final class TokenCommand implements Callable<Integer> {
     String audience;
 
     public TokenCommand(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        Output output = outputOptions.output(shell);
+    protected int run(Output output) {
         try {
             DevelopmentToken token = new DevelopmentToken(
                     user,
@@ -88,9 +79,9 @@ public final class TokenCommand implements Callable<Integer> {
             show(token, token.signed(secretFile), output);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
-            throw new Failure(ExitCode.USAGE, e.getMessage(), e);
+            throw Failure.usage(e.getMessage(), e);
         } catch (KeyFileException e) {
-            throw new Failure(ExitCode.USAGE, e.getMessage().replaceFirst("^jwt-secret-file", "--secret-file"), e);
+            throw Failure.usage(e.getMessage().replaceFirst("^jwt-secret-file", "--secret-file"), e);
         }
     }
 

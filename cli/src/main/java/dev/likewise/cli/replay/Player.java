@@ -2,16 +2,24 @@ package dev.likewise.cli.replay;
 
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.TapAnswer;
 import dev.likewise.cli.client.Refused;
-import dev.likewise.cli.client.TapAnswer;
 import dev.likewise.cli.client.Unreachable;
+import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -21,15 +29,20 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>A tap that a node does not take is sent again, to the next node and after a pause once all were tried, until one takes
  * it: a tap may be taken twice without harm.
  */
-public final class Player {
+final class Player {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
+    private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Trace trace;
     private final PlayOptions options;
-    private final Targets targets;
+    private final List<NodeClient> nodes;
+
+    /** By node: until when to avoid it because it was unreachable, in {@link Time#nanos}. */
+    private final AtomicLongArray avoidUntil;
+
     private final Time time;
-    private final Lanes lanes;
+    private final TapQueue queue;
     private final Sessions sessions;
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder retries = new LongAdder();
@@ -37,12 +50,13 @@ public final class Player {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private long start;
 
-    public Player(Trace trace, List<NodeClient> nodes, PlayOptions options, Time time) {
+    Player(Trace trace, List<NodeClient> nodes, PlayOptions options, Time time) {
         this.trace = trace;
         this.options = options;
-        this.targets = new Targets(nodes, time);
+        this.nodes = nodes;
+        this.avoidUntil = new AtomicLongArray(nodes.size());
         this.time = time;
-        this.lanes = new Lanes(trace);
+        this.queue = new TapQueue(trace);
         this.sessions = new Sessions(trace);
     }
 
@@ -52,8 +66,11 @@ public final class Player {
      * @param watcher called about five times a second by the caller's thread
      * @throws Failure if a tap is refused for good, or by all nodes for too long
      */
-    public Played play(Runnable watcher) {
+    Played play(Runnable watcher) {
         start = time.nanos();
+        for (int node = 0; node < nodes.size(); node++) {
+            avoidUntil.set(node, start);
+        }
         CountDownLatch running = new CountDownLatch(options.concurrency());
         for (int i = 0; i < options.concurrency(); i++) {
             Thread thread = new Thread(() -> work(running), "replay-" + i);
@@ -73,17 +90,17 @@ public final class Player {
     }
 
     /** How far it has come. */
-    public Played played() {
+    Played played() {
         return new Played(acknowledged.sum(), retries.sum(), failovers.sum(), Duration.ofNanos(time.nanos() - start));
     }
 
     private void work(CountDownLatch running) {
         try {
-            int tap = lanes.take();
-            while (tap != Lanes.NONE && failure.get() == null) {
+            int tap = queue.take();
+            while (tap != TapQueue.NONE && failure.get() == null) {
                 pace(tap);
                 send(tap);
-                tap = lanes.takeAfter(tap);
+                tap = queue.takeAfter(tap);
             }
         } catch (RuntimeException | Error e) {
             failure.compareAndSet(null, e);
@@ -103,12 +120,12 @@ public final class Player {
     }
 
     private void send(int tap) {
-        int preferred = options.spread().choose(options.seed(), tap, trace.userOf(tap), targets.size());
+        int preferred = options.spread().choose(options.seed(), tap, trace.userOf(tap), nodes.size());
         long end = time.nanos() + options.giveUpAfter().toNanos();
         for (int attempt = 0; failure.get() == null; attempt++) {
-            int node = targets.atOrAfter(preferred + attempt);
+            int node = atOrAfter(preferred + attempt);
             try {
-                Answer<TapAnswer> answer = send(tap, targets.get(node));
+                Answer<TapAnswer> answer = send(tap, nodes.get(node));
                 sessions.answered(tap, answer.session());
                 acknowledged.increment();
                 if (node != preferred) {
@@ -116,7 +133,7 @@ public final class Player {
                 }
                 return;
             } catch (Unreachable e) {
-                targets.couldNotReach(node);
+                avoidUntil.set(node, time.nanos() + AVOID_NANOS);
                 beforeNext(tap, attempt, Duration.ZERO, end, e);
             } catch (Refused e) {
                 if (!e.isTemporary()) {
@@ -125,6 +142,18 @@ public final class Player {
                 beforeNext(tap, attempt, e.retryAfter().orElse(Duration.ZERO), end, e);
             }
         }
+    }
+
+    /** The first at or after a node, round and round, that does not rest; that node itself where all do. */
+    private int atOrAfter(int node) {
+        long now = time.nanos();
+        for (int i = 0; i < nodes.size(); i++) {
+            int candidate = (node + i) % nodes.size();
+            if (avoidUntil.get(candidate) - now <= 0) {
+                return candidate;
+            }
+        }
+        return node % nodes.size();
     }
 
     private Answer<TapAnswer> send(int tap, NodeClient node) {
@@ -136,8 +165,8 @@ public final class Player {
             throw atLine(tap, last);
         }
         retries.increment();
-        if ((attempt + 1) % targets.size() == 0) {
-            int round = (attempt + 1) / targets.size();
+        if ((attempt + 1) % nodes.size() == 0) {
+            int round = (attempt + 1) / nodes.size();
             Duration backoff = BACKOFF_FIRST.multipliedBy(1L << Math.min(round - 1, 10));
             time.pause(shorter(backoff.compareTo(asked) > 0 ? backoff : asked, BACKOFF_MAX));
         }
@@ -157,6 +186,142 @@ public final class Player {
         }
         if (failure instanceof RuntimeException exception) {
             throw exception;
+        }
+    }
+
+    /**
+     * How a trace is played.
+     *
+     * @param spread to which node a tap goes first
+     * @param seed of {@link Spread#RANDOM} and {@link Spread#USER}
+     * @param concurrency taps in flight at most, at least 1
+     * @param tapsPerSecond 0 for as fast as nodes answer
+     * @param giveUpAfter how long one tap is tried
+     */
+    record PlayOptions(Spread spread, long seed, int concurrency, double tapsPerSecond, Duration giveUpAfter) {}
+
+    /**
+     * How a replay went.
+     *
+     * @param taps acknowledged
+     * @param retries attempts that a node did not take
+     * @param failovers taps taken by another node than the one they were meant for
+     */
+    record Played(long taps, long retries, long failovers, Duration time) {
+        /** Taps a second. */
+        double rate() {
+            return taps / Math.max(time.toNanos() / 1e9, 1e-9);
+        }
+    }
+
+    /** To which of several nodes a tap goes first. */
+    enum Spread {
+        /** Any, by chance: a user's taps meet in all regions. */
+        RANDOM,
+        /** Each user has a node. */
+        USER,
+        /** The first. */
+        FIRST;
+
+        private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+        /** The same for the same arguments, however threads run. */
+        int choose(long seed, int tap, int user, int nodes) {
+            long key = this == USER ? user : tap;
+            return this == FIRST ? 0 : (int) Long.remainderUnsigned(mixed(seed + key * GOLDEN), nodes);
+        }
+
+        /** The finaliser of SplitMix64. */
+        private static long mixed(long z) {
+            long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
+            long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;
+            return b ^ (b >>> 31);
+        }
+    }
+
+    /**
+     * Hands out taps in the order of the trace, but never two of one user at a time: a user's taps follow one another, each
+     * after the answer to the one before. Safe for all threads.
+     */
+    static final class TapQueue {
+        static final int NONE = -1;
+
+        private final Trace trace;
+        /** Taps that wait for their user's tap in flight; a user is in here only while one is. */
+        private final Map<Integer, Queue<Integer>> inFlight = new HashMap<>();
+
+        private int next;
+
+        TapQueue(Trace trace) {
+            this.trace = trace;
+        }
+
+        /** A tap that may be sent now, {@link #NONE} if all have been handed out or wait for others. */
+        synchronized int take() {
+            while (next < trace.taps()) {
+                int tap = next++;
+                Queue<Integer> waiting = inFlight.get(trace.userOf(tap));
+                if (waiting == null) {
+                    inFlight.put(trace.userOf(tap), new ArrayDeque<>());
+                    return tap;
+                }
+                waiting.add(tap);
+            }
+            return NONE;
+        }
+
+        /** As {@link #take}, by who got an answer to a tap: the same user's next one comes first. */
+        synchronized int takeAfter(int answered) {
+            Integer tap = inFlight.get(trace.userOf(answered)).poll();
+            if (tap != null) {
+                return tap;
+            }
+            inFlight.remove(trace.userOf(answered));
+            return take();
+        }
+    }
+
+    /**
+     * The session tokens of all users.
+     *
+     * <p>A token remembers a user's last 16 taps. Where a pair is tapped again later than that, the token of that pair's last
+     * tap is sent instead of the user's newest, so that the later tap always gets the later version, whatever the nodes' clocks
+     * say. Safe for all threads, as long as each user is in the hands of one at a time.
+     */
+    static final class Sessions {
+        private final Trace trace;
+        private final Map<Integer, String> newest = new ConcurrentHashMap<>();
+        private final Map<Long, String> ofPair = new ConcurrentHashMap<>();
+        /** By pair that is tapped more than once: its last tap. */
+        private final Map<Long, Integer> lastOf = new HashMap<>();
+
+        Sessions(Trace trace) {
+            this.trace = trace;
+            Map<Long, Integer> seen = new HashMap<>();
+            for (int tap = 0; tap < trace.taps(); tap++) {
+                if (seen.put(trace.pairOf(tap), tap) != null) {
+                    lastOf.put(trace.pairOf(tap), tap);
+                }
+            }
+        }
+
+        Who who(int tap) {
+            String own = ofPair.get(trace.pairOf(tap));
+            String session = own == null ? newest.get(trace.userOf(tap)) : own;
+            return Who.user(trace.user(trace.userOf(tap))).withSession(Optional.ofNullable(session));
+        }
+
+        void answered(int tap, Optional<String> session) {
+            if (session.isEmpty()) {
+                return;
+            }
+            newest.put(trace.userOf(tap), session.get());
+            Integer last = lastOf.get(trace.pairOf(tap));
+            if (last != null && tap < last) {
+                ofPair.put(trace.pairOf(tap), session.get());
+            } else {
+                ofPair.remove(trace.pairOf(tap));
+            }
         }
     }
 }

@@ -1,103 +1,104 @@
 package dev.likewise.cli.replay;
 
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.crdt.Ids;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Taps in the order in which they are to be played. Users, posts and taps are numbered from 0, in order of appearance. */
-public final class Trace {
-    private final Names users;
-    private final Names posts;
-    private final int[] userOf;
-    private final int[] postOf;
-    private final boolean[] isLike;
-    private final int[] lineOf;
+final class Trace {
+    private final Names users = new Names();
+    private final Names posts = new Names();
 
-    private Trace(Builder from) {
-        this.users = from.users;
-        this.posts = from.posts;
-        this.userOf = Arrays.copyOf(from.userOf, from.taps);
-        this.postOf = Arrays.copyOf(from.postOf, from.taps);
-        this.isLike = Arrays.copyOf(from.isLike, from.taps);
-        this.lineOf = Arrays.copyOf(from.lineOf, from.taps);
+    // Arrays, not an object for each tap: a trace can have millions of taps.
+    private int[] userOf = new int[1024];
+    private int[] postOf = new int[1024];
+    private boolean[] isLike = new boolean[1024];
+    private int[] lineOf = new int[1024];
+    private int taps;
+
+    /** @throws Failure if the file cannot be read or a line is not a tap; names the line */
+    static Trace read(Path file) {
+        TraceReader reader = new TraceReader(file);
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+            return reader.read(in);
+        } catch (IOException e) {
+            throw Failure.usage("cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+        }
     }
 
-    public int taps() {
-        return userOf.length;
+    void add(int line, String user, String post, boolean like) {
+        if (taps == userOf.length) {
+            grow(2 * taps);
+        }
+        userOf[taps] = users.numberOf(user);
+        postOf[taps] = posts.numberOf(post);
+        isLike[taps] = like;
+        lineOf[taps] = line;
+        taps++;
     }
 
-    public int users() {
+    private void grow(int length) {
+        userOf = Arrays.copyOf(userOf, length);
+        postOf = Arrays.copyOf(postOf, length);
+        isLike = Arrays.copyOf(isLike, length);
+        lineOf = Arrays.copyOf(lineOf, length);
+    }
+
+    int taps() {
+        return taps;
+    }
+
+    int users() {
         return users.names.size();
     }
 
-    public List<String> posts() {
+    List<String> posts() {
         return Collections.unmodifiableList(posts.names);
     }
 
-    public int userOf(int tap) {
+    int userOf(int tap) {
         return userOf[tap];
     }
 
-    public int postOf(int tap) {
+    int postOf(int tap) {
         return postOf[tap];
     }
 
-    public boolean isLike(int tap) {
+    boolean isLike(int tap) {
         return isLike[tap];
     }
 
     /** The line of the file, from 1. */
-    public int lineOf(int tap) {
+    int lineOf(int tap) {
         return lineOf[tap];
     }
 
-    public String user(int number) {
+    String user(int number) {
         return users.names.get(number);
     }
 
-    public String post(int number) {
+    String post(int number) {
         return posts.names.get(number);
     }
 
     /** The same for two taps if, and only if, they are of the same user and post. */
-    public long pairOf(int tap) {
+    long pairOf(int tap) {
         return ((long) userOf[tap] << 32) | postOf[tap];
-    }
-
-    /** Takes taps one by one. */
-    static final class Builder {
-        private final Names users = new Names();
-        private final Names posts = new Names();
-        private int[] userOf = new int[1024];
-        private int[] postOf = new int[1024];
-        private boolean[] isLike = new boolean[1024];
-        private int[] lineOf = new int[1024];
-        private int taps;
-
-        void add(int line, String user, String post, boolean like) {
-            if (taps == userOf.length) {
-                grow(2 * taps);
-            }
-            userOf[taps] = users.numberOf(user);
-            postOf[taps] = posts.numberOf(post);
-            isLike[taps] = like;
-            lineOf[taps] = line;
-            taps++;
-        }
-
-        private void grow(int length) {
-            userOf = Arrays.copyOf(userOf, length);
-            postOf = Arrays.copyOf(postOf, length);
-            isLike = Arrays.copyOf(isLike, length);
-            lineOf = Arrays.copyOf(lineOf, length);
-        }
-
-        Trace build() {
-            return new Trace(this);
-        }
     }
 
     /** Numbers for names. */
@@ -113,6 +114,124 @@ public final class Trace {
                 names.add(name);
             }
             return number;
+        }
+    }
+
+    /**
+     * What a trace must come to, by its own words: the last action of each user on each post wins. Made from the file alone; no
+     * node is asked.
+     *
+     * @param pairs how many users and posts were ever brought together
+     * @param livePairs how many of them end in a like
+     * @param likes by post, in order of appearance; 0 where no like is left
+     */
+    record Outcome(long pairs, long livePairs, Map<String, Long> likes) {
+        static Outcome of(Trace trace) {
+            Map<Long, Integer> last = new HashMap<>();
+            for (int tap = 0; tap < trace.taps(); tap++) {
+                last.put(trace.pairOf(tap), tap);
+            }
+            long[] counts = new long[trace.posts().size()];
+            long live = 0;
+            for (int tap : last.values()) {
+                if (trace.isLike(tap)) {
+                    counts[trace.postOf(tap)]++;
+                    live++;
+                }
+            }
+            Map<String, Long> likes = new LinkedHashMap<>();
+            for (int post = 0; post < counts.length; post++) {
+                likes.put(trace.post(post), counts[post]);
+            }
+            return new Outcome(last.size(), live, likes);
+        }
+    }
+
+    /**
+     * Reads a trace: UTF-8, a line a tap, {@code ts_ms,user,post,action}, {@code action} being {@code like} or {@code unlike}.
+     * A first line that says just that is a heading. Nothing is quoted, so ids hold no commas.
+     */
+    private static final class TraceReader {
+        private static final String HEADING = "ts_ms,user,post,action";
+        private static final int LINE_BYTES_MAX = 4096;
+        private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+        private final Path file;
+        private final Trace trace = new Trace();
+        private int line;
+
+        private TraceReader(Path file) {
+            this.file = file;
+        }
+
+        private Trace read(InputStream in) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            for (int b = in.read(); b >= 0; b = in.read()) {
+                if (b == '\n') {
+                    take(bytes);
+                } else {
+                    bytes.write(b);
+                    if (bytes.size() > LINE_BYTES_MAX) {
+                        line++;
+                        throw bad("longer than " + LINE_BYTES_MAX + " bytes");
+                    }
+                }
+            }
+            take(bytes);
+            if (trace.taps() == 0) {
+                throw Failure.usage(file + " holds no taps (expected: lines of " + HEADING + ")");
+            }
+            return trace;
+        }
+
+        private void take(ByteArrayOutputStream bytes) {
+            line++;
+            String text = decoded(bytes.toByteArray());
+            bytes.reset();
+            if (line == 1 && text.startsWith(BYTE_ORDER_MARK)) {
+                text = text.substring(1);
+            }
+            if (text.endsWith("\r")) {
+                text = text.substring(0, text.length() - 1);
+            }
+            if (!text.isEmpty() && !(line == 1 && text.equals(HEADING))) {
+                take(text);
+            }
+        }
+
+        private void take(String text) {
+            String[] fields = text.split(",", -1);
+            if (fields.length != 4) {
+                throw bad(fields.length + " fields (expected: " + HEADING + ")");
+            }
+            if (!fields[0].matches("[0-9]{1,18}")) {
+                throw bad("ts_ms: '" + fields[0] + "' (expected: milliseconds since 1970)");
+            }
+            if (!fields[3].equals("like") && !fields[3].equals("unlike")) {
+                throw bad("action: '" + fields[3] + "' (expected: like or unlike)");
+            }
+            try {
+                Ids.check("user", fields[1]);
+                Ids.check("post", fields[2]);
+            } catch (IllegalArgumentException e) {
+                throw bad(e.getMessage());
+            }
+            trace.add(line, fields[1], fields[2], fields[3].equals("like"));
+        }
+
+        private String decoded(byte[] utf8) {
+            try {
+                return StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(utf8))
+                        .toString();
+            } catch (CharacterCodingException e) {
+                throw bad("not UTF-8");
+            }
+        }
+
+        private Failure bad(String what) {
+            return Failure.usage(file + ", line " + line + ": " + what + "; nothing was sent");
         }
     }
 }

@@ -6,13 +6,14 @@ import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.client.Who;
+import dev.likewise.cli.replay.Trace.Outcome;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Waits until the regions agree, then compares every post in every region with what the file says.
@@ -20,35 +21,31 @@ import java.util.function.Function;
  * <p>Regions that agree with each other but not with the file get a moment more, since they may agree by chance while taps
  * are under way.
  */
-public final class Verifier {
+final class Verifier {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final List<NodeClient> nodes;
-    private final Function<List<Answer<?>>, List<String>> names;
     private final Time time;
     private final Duration settle;
 
     /**
-     * @param names for the nodes, from their answers
      * @param settle how long regions that agree on something wrong must stay so
      */
-    public Verifier(List<NodeClient> nodes, Function<List<Answer<?>>, List<String>> names, Time time, Duration settle) {
+    Verifier(List<NodeClient> nodes, Time time, Duration settle) {
         this.nodes = nodes;
-        this.names = names;
         this.time = time;
         this.settle = settle;
     }
 
     /** @param atMost how long to wait for agreement */
-    public Verification verify(Ledger ledger, Duration atMost) {
+    Verification verify(Outcome outcome, Duration atMost) {
         long start = time.nanos();
         long unchangedSince = start;
-        Verification before = null;
         List<Map<String, Long>> shownBefore = List.of();
         while (true) {
             boolean timeIsUp = time.nanos() - start >= atMost.toNanos();
             List<Answer<Map<String, Counted>>> answers =
-                    ask(List.copyOf(ledger.likes().keySet()), timeIsUp);
+                    ask(List.copyOf(outcome.likes().keySet()), timeIsUp);
             if (!answers.isEmpty()) {
                 List<Map<String, Long>> shown =
                         answers.stream().map(Verifier::counts).toList();
@@ -57,11 +54,11 @@ public final class Verifier {
                     unchangedSince = now;
                     shownBefore = shown;
                 }
-                before = Verification.of(
-                        ledger.likes(), names.apply(new ArrayList<>(answers)), shown, Duration.ofNanos(now - start));
-                boolean settled = before.agree() && now - unchangedSince >= settle.toNanos();
-                if (before.isRight() || settled || timeIsUp) {
-                    return before;
+                Verification result =
+                        Verification.of(outcome.likes(), Answer.labels(answers), shown, Duration.ofNanos(now - start));
+                boolean settled = result.agree() && now - unchangedSince >= settle.toNanos();
+                if (result.isRight() || settled || timeIsUp) {
+                    return result;
                 }
             }
             time.pause(PAUSE);
@@ -71,34 +68,60 @@ public final class Verifier {
     /** One answer a node; none where a node does not answer at the moment. */
     private List<Answer<Map<String, Counted>>> ask(List<String> posts, boolean lastTime) {
         try {
-            return counts(posts);
+            return Unreachable.callAll(nodes, node -> node.counts(Who.ANONYMOUS, posts));
         } catch (Unreachable | Refused e) {
-            if (lastTime || !Refused.mayPass(e)) {
+            if (lastTime || !e.isTemporary()) {
                 throw e;
             }
             return List.of();
         }
     }
 
-    private List<Answer<Map<String, Counted>>> counts(List<String> posts) {
-        List<Answer<Map<String, Counted>>> answers = new ArrayList<>();
-        List<Unreachable> unreachable = new ArrayList<>();
-        for (NodeClient node : nodes) {
-            try {
-                answers.add(node.counts(Who.NOBODY, posts));
-            } catch (Unreachable e) {
-                unreachable.add(e);
-            }
-        }
-        if (!unreachable.isEmpty()) {
-            throw Unreachable.all(unreachable);
-        }
-        return answers;
-    }
-
     private static Map<String, Long> counts(Answer<Map<String, Counted>> answer) {
         Map<String, Long> counts = new HashMap<>();
         answer.value().forEach((post, counted) -> counts.put(post, counted.hidden() ? -1 : counted.count()));
         return counts;
+    }
+
+    /**
+     * What the regions show beside what the file says.
+     *
+     * @param regions names, in the order they were given
+     * @param posts how many were compared
+     * @param agree whether all regions show the same
+     * @param differences from the file, by post and region
+     * @param waited until then
+     */
+    record Verification(List<String> regions, int posts, boolean agree, List<Difference> differences, Duration waited) {
+        /** What one region shows of one post, and what it should; −1 where it hides the count or does not know. */
+        record Difference(String post, String region, long expected, long shown) {}
+
+        /** @param shown by region, as {@link #regions} */
+        static Verification of(
+                Map<String, Long> expected, List<String> regions, List<Map<String, Long>> shown, Duration waited) {
+            List<Difference> differences = new ArrayList<>();
+            expected.forEach((post, likes) -> {
+                for (int i = 0; i < regions.size(); i++) {
+                    long there = shown.get(i).getOrDefault(post, -1L);
+                    if (there != likes) {
+                        differences.add(new Difference(post, regions.get(i), likes, there));
+                    }
+                }
+            });
+            return new Verification(
+                    regions, expected.size(), shown.stream().distinct().count() <= 1, differences, waited);
+        }
+
+        boolean isRight() {
+            return differences.isEmpty();
+        }
+
+        /** How many posts are wrong in each region. */
+        Map<String, Long> wrongByRegion() {
+            Map<String, Long> wrong = new LinkedHashMap<>();
+            regions.forEach(region -> wrong.put(region, 0L));
+            differences.forEach(difference -> wrong.merge(difference.region(), 1L, Long::sum));
+            return wrong;
+        }
     }
 }

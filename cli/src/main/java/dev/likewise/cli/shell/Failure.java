@@ -26,8 +26,8 @@ public class Failure extends RuntimeException {
         return new Failure(ExitCode.USAGE, message);
     }
 
-    public static Failure unreachable(String message, Throwable cause) {
-        return new Failure(ExitCode.UNREACHABLE, message, cause);
+    public static Failure usage(String message, Throwable cause) {
+        return new Failure(ExitCode.USAGE, message, cause);
     }
 
     public static Failure refused(String message) {
@@ -51,5 +51,10 @@ public class Failure extends RuntimeException {
     /** One of {@link ExitCode}. */
     public int exitCode() {
         return exitCode;
+    }
+
+    /** Whether the same call may succeed later, as after a restart of the node, or at another node. */
+    public boolean isTemporary() {
+        return false;
     }
 }

@@ -48,14 +48,14 @@ public record Shell(
             boolean errIsTerminal,
             Time time,
             StopSignal stop) {
-        this(out, err, environment, outIsTerminal, errIsTerminal, time, Prompt.NOBODY, stop);
+        this(out, err, environment, outIsTerminal, errIsTerminal, time, Prompt.NONE, stop);
     }
 
     /** Asks the user at the terminal. */
     @FunctionalInterface
     public interface Prompt {
         /** There is no user. */
-        Prompt NOBODY = question -> Optional.empty();
+        Prompt NONE = question -> Optional.empty();
 
         /** The answer; empty if there is no user. */
         Optional<String> ask(String question);
@@ -111,7 +111,8 @@ public record Shell(
     /** Asks the system about one file descriptor. Java only knows about standard input and output together. */
     private static boolean isTerminal(int descriptor) {
         try {
-            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
+            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
+                    .toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
         } catch (IOException | UnsupportedOperationException e) {
             return isConsoleTerminal();

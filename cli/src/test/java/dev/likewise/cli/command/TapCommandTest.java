@@ -7,7 +7,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.http.Trust;
+import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;

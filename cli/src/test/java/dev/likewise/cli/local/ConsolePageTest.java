@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.node.json.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

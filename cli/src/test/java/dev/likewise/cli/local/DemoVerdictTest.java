@@ -2,6 +2,7 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.local.DemoCommand.DemoVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -28,6 +28,6 @@ class NodeFlagsTest {
     }
 
     private static Map<String, List<String>> parse(String... words) {
-        return NodeFlags.parse(List.of(words));
+        return NodeCommand.flags(List.of(words));
     }
 }

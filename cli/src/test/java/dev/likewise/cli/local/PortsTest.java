@@ -3,6 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.cli.local.LocalCluster.Ports;
 import org.junit.jupiter.api.Test;
 
 class PortsTest {

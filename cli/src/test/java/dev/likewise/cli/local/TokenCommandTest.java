@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
-import dev.likewise.node.json.JsonObject;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

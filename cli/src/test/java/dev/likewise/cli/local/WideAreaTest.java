@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 class WideAreaTest {
     @Test
     void distancesAreTheSameInBothDirections() {
-        assertThat(WideArea.oneWayMillis("us", "eu")).isEqualTo(40).isEqualTo(WideArea.oneWayMillis("eu", "us"));
-        assertThat(WideArea.oneWayMillis("eu", "ap")).isEqualTo(110);
+        assertThat(DevCommand.oneWayMillis("us", "eu")).isEqualTo(40).isEqualTo(DevCommand.oneWayMillis("eu", "us"));
+        assertThat(DevCommand.oneWayMillis("eu", "ap")).isEqualTo(110);
     }
 
     @Test
     void anyOtherRegionIsSomewhere() {
-        assertThat(WideArea.oneWayMillis("us", "mars")).isEqualTo(60);
+        assertThat(DevCommand.oneWayMillis("us", "mars")).isEqualTo(60);
     }
 }

@@ -2,12 +2,13 @@ package dev.likewise.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.replay.Player.Sessions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
     private final Sessions sessions =
-            new Sessions(LedgerTest.trace("u1 p1 +", "u1 p2 +", "u2 p1 +", "u1 p1 -", "u1 p3 +"));
+            new Sessions(OutcomeTest.trace("u1 p1 +", "u1 p2 +", "u2 p1 +", "u1 p1 -", "u1 p3 +"));
 
     @Test
     void theFirstTapHasNone() {

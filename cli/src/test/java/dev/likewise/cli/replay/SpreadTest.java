@@ -2,6 +2,7 @@ package dev.likewise.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.cli.replay.Player.Spread;
 import org.junit.jupiter.api.Test;
 
 class SpreadTest {

@@ -74,7 +74,7 @@ class TraceReaderTest {
     @Test
     void anEmptyFileAndAMissingOneAreSaidToBe() {
         assertThatThrownBy(() -> read("ts_ms,user,post,action\n")).hasMessageContaining("holds no taps");
-        assertThatThrownBy(() -> TraceReader.read(directory.resolve("nowhere.csv")))
+        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv")))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("cannot read");
     }
@@ -102,6 +102,6 @@ class TraceReaderTest {
     }
 
     private Trace read(byte[] bytes) throws IOException {
-        return TraceReader.read(Files.write(directory.resolve("t.csv"), bytes));
+        return Trace.read(Files.write(directory.resolve("t.csv"), bytes));
     }
 }

@@ -19,4 +19,7 @@ public interface HotPosts {
 
     /** A post and how many likes and unlikes this node takes for it per second. */
     record HotPost(String post, double tapsPerSecond) {}
+
+    /** The hottest posts: the answer of {@code /v1/admin/top}. */
+    record Top(List<HotPost> posts, int windowSeconds) {}
 }

@@ -106,4 +106,7 @@ public interface NodeView {
             return replica.indexOf('/') >= 0;
         }
     }
+
+    /** The digests of all shards: the answer of {@code /v1/admin/state}. */
+    record Digests(String replica, List<ShardDigest> shards) {}
 }

@@ -80,7 +80,7 @@ final class RecordBinder {
     @SuppressWarnings("unchecked")
     private static Object value(String name, Object json, Class<?> type) {
         if (type.isRecord() && type != Subject.class) {
-            return bind(object(name, json), (Class<? extends Record>) type);
+            return bind(JsonObject.cast(name, json, JsonObject.class), (Class<? extends Record>) type);
         }
         if (type == VersionVector.class) {
             return vector(object(name, json));
@@ -94,7 +94,9 @@ final class RecordBinder {
                     ? (Object) number.intValue()
                     : type == double.class ? (Object) number.doubleValue() : (Object) number.longValue();
         }
-        return type == String.class && json == null ? "" : parsed(name, JsonObject.cast(name, json, String.class), type);
+        return type == String.class && json == null
+                ? ""
+                : parsed(name, JsonObject.cast(name, json, String.class), type);
     }
 
     private static JsonObject object(String name, Object json) {
@@ -103,10 +105,13 @@ final class RecordBinder {
 
     private static VersionVector vector(JsonObject json) {
         Map<ReplicaId, LogPosition> positions = new LinkedHashMap<>();
-        json.members()
-                .keySet()
-                .forEach(origin ->
-                        positions.put(ReplicaId.parse(origin), new LogPosition(Long.parseLong(json.text(origin)), 0)));
+        for (String origin : json.members().keySet()) {
+            try {
+                positions.put(ReplicaId.parse(origin), new LogPosition(Long.parseLong(json.text(origin)), 0));
+            } catch (IllegalArgumentException e) {
+                throw new JsonException("not a version vector: " + e.getMessage());
+            }
+        }
         return VersionVector.of(positions);
     }
 
@@ -129,7 +134,8 @@ final class RecordBinder {
             }
             if (type.isEnum()) {
                 return Arrays.stream(type.getEnumConstants())
-                        .filter(constant -> constant.toString().toLowerCase(Locale.ROOT).equals(text))
+                        .filter(constant ->
+                                constant.toString().toLowerCase(Locale.ROOT).equals(text))
                         .findFirst()
                         .orElseThrow();
             }

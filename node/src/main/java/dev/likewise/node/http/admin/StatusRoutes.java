@@ -65,10 +65,7 @@ final class StatusRoutes {
     private List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         view.notReady().ifPresent(reasons::add);
-        backend.taps()
-                .refusal()
-                .filter(reason -> !reasons.contains(reason))
-                .ifPresent(reasons::add);
+        backend.taps().refusal().filter(reason -> !reasons.contains(reason)).ifPresent(reasons::add);
         return reasons;
     }
 
@@ -150,9 +147,7 @@ final class StatusRoutes {
         pool.run(
                 responder,
                 () -> respond(
-                        responder,
-                        Status.OK,
-                        members("replica", view.self().toString(), "shards", view.digests())));
+                        responder, Status.OK, new NodeView.Digests(view.self().toString(), view.digests())));
     }
 
     void top(Request request, Responder responder) {
@@ -160,11 +155,7 @@ final class StatusRoutes {
         respond(
                 responder,
                 Status.OK,
-                members(
-                        "posts",
-                        backend.observed().hotPosts().top(n),
-                        "window_seconds",
-                        HotPosts.WINDOW_SECONDS));
+                new HotPosts.Top(backend.observed().hotPosts().top(n), HotPosts.WINDOW_SECONDS));
     }
 
     private static int posts(String text) {

@@ -1,0 +1,146 @@
+package dev.likewise.cli.client;
+
+import dev.likewise.cli.client.HttpAnswer.AnswerReader;
+import dev.likewise.cli.client.HttpAnswer.NoAnswerException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Connections to one server: one for each simultaneous caller. The connection that was used last is used next. Safe for all
+ * threads.
+ *
+ * <p>Every call must be safe to repeat: if the server closed an idle connection, the pool sends the call again on a new one.
+ */
+public final class HttpPool implements AutoCloseable {
+    private final URI base;
+    private final Trust trust;
+    private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
+
+    /** @param base {@code http} or {@code https}, with a host; its path comes before every target */
+    public HttpPool(URI base) {
+        this(base, Trust.USUAL);
+    }
+
+    public HttpPool(URI base, Trust trust) {
+        this.base = base;
+        this.trust = trust;
+    }
+
+    public URI base() {
+        return base;
+    }
+
+    /**
+     * Sends a call and waits for the answer, whatever its status.
+     *
+     * @throws IOException if no answer arrives in time
+     */
+    public HttpAnswer send(HttpCall call, Duration timeout) throws IOException {
+        Connection connection = idle.pollFirst();
+        if (connection != null) {
+            try {
+                return send(connection, call, timeout);
+            } catch (NoAnswerException e) {
+                close();
+            }
+        }
+        return send(Connection.open(base, trust, timeout), call, timeout);
+    }
+
+    private HttpAnswer send(Connection connection, HttpCall call, Duration timeout) throws IOException {
+        boolean keep = false;
+        try {
+            HttpAnswer answer = connection.send(call, timeout);
+            keep = answer.keepsConnection();
+            return answer;
+        } finally {
+            if (keep) {
+                idle.addFirst(connection);
+            } else {
+                connection.close();
+            }
+        }
+    }
+
+    /** Closes all idle connections. */
+    @Override
+    public void close() {
+        for (Connection c = idle.pollFirst(); c != null; c = idle.pollFirst()) {
+            c.close();
+        }
+    }
+
+    /** One connection. It has one request at a time, from one thread at a time. */
+    private static final class Connection {
+        private final Socket socket;
+        private final AnswerReader reader;
+        private final String basePath;
+        private final String host;
+
+        private Connection(Socket socket, URI base) throws IOException {
+            this.socket = socket;
+            this.reader = new AnswerReader(socket);
+            this.basePath = base.getRawPath() == null ? "" : base.getRawPath().replaceAll("/+$", "");
+            this.host = base.getRawAuthority();
+        }
+
+        static Connection open(URI base, Trust trust, Duration timeout) throws IOException {
+            boolean secure = "https".equalsIgnoreCase(base.getScheme());
+            int port = base.getPort() >= 0 ? base.getPort() : secure ? 443 : 80;
+            String host = base.getHost().replaceAll("^\\[|]$", "");
+            InetSocketAddress address = new InetSocketAddress(host, port);
+            if (address.isUnresolved()) {
+                throw new UnknownHostException("unknown host");
+            }
+            int timeoutMillis = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+            Socket socket = new Socket();
+            try {
+                socket.connect(address, timeoutMillis);
+                socket.setTcpNoDelay(true);
+                if (secure) {
+                    socket.setSoTimeout(timeoutMillis);
+                    socket = encrypted(socket, trust, host, port);
+                }
+                return new Connection(socket, base);
+            } catch (IOException | RuntimeException e) {
+                socket.close();
+                throw e;
+            }
+        }
+
+        private static Socket encrypted(Socket plain, Trust trust, String host, int port) throws IOException {
+            SSLSocket socket = (SSLSocket) trust.sockets().createSocket(plain, host, port, true);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+            return socket;
+        }
+
+        HttpAnswer send(HttpCall call, Duration timeout) throws IOException {
+            long deadline = System.nanoTime() + timeout.toNanos();
+            try {
+                socket.getOutputStream().write(call.bytes(basePath, host));
+            } catch (IOException e) {
+                throw new NoAnswerException(e);
+            }
+            return reader.read(call.method(), deadline);
+        }
+
+        void close() {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                // All wanted answers were read, so nothing is lost.
+            }
+        }
+    }
+}

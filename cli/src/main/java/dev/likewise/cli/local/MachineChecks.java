@@ -1,0 +1,308 @@
+package dev.likewise.cli.local;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.likewise.cli.client.HttpAnswer;
+import dev.likewise.cli.client.HttpCall;
+import dev.likewise.cli.client.HttpPool;
+import dev.likewise.cli.client.Trust;
+import dev.likewise.cli.local.DoctorCommand.Finding;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Text;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks whether this machine can run a node: Java, open files, ports, clock and disk. Leaves nothing behind. */
+final class MachineChecks {
+
+    private static final String JAVA = "java";
+    private static final int JAVA_VERSION_MIN = 17;
+    /** Those that the libraries bring native code for. */
+    private static final Set<String> PROCESSORS = Set.of("amd64", "x86_64", "aarch64");
+
+    private static final String OPEN_FILES = "open files";
+    /** What a node keeps open with its defaults: {@code open-files} 4,096 and {@code connections-max} 16,384. */
+    private static final long FILES_WANTED = 4096 + 16384;
+    /** With less, table files alone may take all there are. */
+    private static final long FILES_NEEDED = 4096 + 1024;
+
+    private static final String GOSSIP = "the gossip port of a Likewise node";
+    private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final String CLOCK = "clock";
+    private static final Duration CLOCK_TIMEOUT = Duration.ofSeconds(5);
+    /** A node's Date is cut to seconds. */
+    private static final long DATE_PRECISION_MILLIS = 1000;
+    /** What one more than the cut makes suspicious: {@code max-clock-drift}. */
+    private static final long DRIFT_MILLIS = 500;
+    /** Outside these nodes take no taps. */
+    private static final Instant EARLIEST = Instant.parse("2020-01-01T00:00:00Z");
+
+    private static final Instant LATEST = Instant.parse("2100-01-01T00:00:00Z");
+    /** There once systemd-timesyncd has set the clock. */
+    private static final Path TIMESYNC = Path.of("/run/systemd/timesync/synchronized");
+
+    private static final String CLOCK_REMEDY = "have the clock set by the network: chrony, systemd-timesyncd or ntpd";
+
+    /** Less than this, and a store cannot even be opened again: its memtables, and room to compact. */
+    private static final long FREE_NEEDED = 1L << 30;
+
+    private static final double FREE_PART_WANTED = 0.1;
+    private static final int PERCENT = 100;
+    private static final int SYNCS = 21;
+    private static final int TRIAL_BYTES = 4096;
+    private static final double NANOS_PER_MILLI = 1e6;
+    /** A tap waits for one or two of these. */
+    private static final double SLOW_SYNC_MILLIS = 25;
+    /** A sync that takes no longer than this cannot have reached any medium. */
+    private static final double IMPOSSIBLE_SYNC_MILLIS = 0.005;
+
+    private MachineChecks() {}
+
+    /** Of the Java that runs this. */
+    static Finding java() {
+        return java(
+                Runtime.version().feature(),
+                Runtime.version() + " of " + System.getProperty("java.vendor"),
+                System.getProperty("os.arch"));
+    }
+
+    /**
+     * @param feature the major version
+     * @param description the version in full
+     * @param processor as Java names it
+     */
+    static Finding java(int feature, String description, String processor) {
+        String found = "Java " + description + " on " + processor;
+        if (feature < JAVA_VERSION_MIN) {
+            return Finding.wrong(
+                    JAVA,
+                    found,
+                    "install Java " + JAVA_VERSION_MIN + " or newer, and set JAVA_HOME if it is not the first");
+        }
+        return PROCESSORS.contains(processor)
+                ? Finding.ok(JAVA, found)
+                : Finding.wrong(
+                        JAVA,
+                        found,
+                        "run nodes on a 64-bit processor: "
+                                + String.join(", ", PROCESSORS.stream().sorted().toList()));
+    }
+
+    /** Of this process, which has raised its own limit as far as it may, as a node does. */
+    static Finding openFiles() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? openFiles(system.getMaxFileDescriptorCount())
+                : Finding.note(OPEN_FILES, "this system does not say how many", "");
+    }
+
+    /** @param most how many files a process may have open */
+    static Finding openFiles(long most) {
+        String found = "up to " + Text.grouped(most);
+        String remedy = "raise the limit: 'ulimit -Hn 65536' before the start, or LimitNOFILE=65536 in its unit";
+        if (most < FILES_NEEDED) {
+            return Finding.wrong(OPEN_FILES, found + ", and a node needs " + Text.grouped(FILES_NEEDED), remedy);
+        }
+        return most < FILES_WANTED
+                ? Finding.note(
+                        OPEN_FILES,
+                        found + ", and with all its connections a node has " + Text.grouped(FILES_WANTED),
+                        remedy)
+                : Finding.ok(OPEN_FILES, found);
+    }
+
+    /** @param port from 1 to 65535 */
+    static Finding port(int port) {
+        String check = "port " + port;
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(address);
+            return Finding.ok(check, "free");
+        } catch (IOException e) {
+            return portTaken(check, port, e);
+        }
+    }
+
+    private static Finding portTaken(String check, int port, IOException why) {
+        return nodeAt(port)
+                .map(node -> Finding.note(check, "taken by " + node, "to start another node, give it other ports"))
+                .orElseGet(() -> Finding.wrong(
+                        check,
+                        "cannot be used (" + why.getMessage() + ")",
+                        "stop what has it ('ss -ltnp' shows what), or give the node another port"));
+    }
+
+    /** The node that answers there; each of its ports says that it is one, the gossip port in words. */
+    private static Optional<String> nodeAt(int port) {
+        URI url = URI.create("http://127.0.0.1:" + port);
+        try (HttpPool pool = new HttpPool(url)) {
+            HttpAnswer answer = pool.send(new HttpCall("GET", "/v1/ping"), PORT_TIMEOUT);
+            if (new String(answer.body(), StandardCharsets.US_ASCII).contains(GOSSIP)) {
+                return Optional.of("the gossip of a node");
+            }
+            return answer.header("Likewise-Region")
+                    .map(region -> "the node " + region + "/"
+                            + answer.header("Likewise-Node").orElse("?"));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** By itself: whether it can be right at all, and whether the system says that it is kept right. */
+    static Finding clock(Clock clock) {
+        return clock(clock.instant(), Files.exists(TIMESYNC));
+    }
+
+    /** @param synchronised whether the system says so */
+    static Finding clock(Instant now, boolean synchronised) {
+        if (now.isBefore(EARLIEST) || now.isAfter(LATEST)) {
+            return Finding.wrong(CLOCK, "it is " + now + ", and nodes take no taps then", CLOCK_REMEDY);
+        }
+        return synchronised
+                ? Finding.ok(CLOCK, "set by the network")
+                : Finding.note(
+                        CLOCK,
+                        "it cannot be told here whether the network sets it",
+                        "give a node on another machine with --url, and it is held against that one's");
+    }
+
+    /** Against the clock of the node at a URL. */
+    static Finding clockAgainst(URI url, Trust trust, Clock clock) {
+        String check = CLOCK + " of " + url.getAuthority();
+        try (HttpPool pool = new HttpPool(url, trust)) {
+            Instant before = clock.instant();
+            HttpAnswer answer = pool.send(new HttpCall("GET", "/v1/ping"), CLOCK_TIMEOUT);
+            return clockOffset(
+                    check, before, clock.instant(), answer.header("Date").orElse(""));
+        } catch (IOException e) {
+            return Finding.wrong(
+                    check, "could not reach " + url + " (" + e.getMessage() + ")", "see that a node runs there");
+        }
+    }
+
+    /**
+     * @param before when the node was asked, by the clock here
+     * @param after when it had answered
+     * @param date what the node says, as HTTP has it
+     */
+    static Finding clockOffset(String check, Instant before, Instant after, String date) {
+        Instant there;
+        try {
+            there = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                    .toInstant();
+        } catch (DateTimeException e) {
+            return Finding.wrong(check, "it does not say what time it is there", "check --url");
+        }
+        // The node looked at its clock in between, and cut what it saw: the offset is somewhere from least to most.
+        long least = Duration.between(after, there).toMillis();
+        long most = Duration.between(before, there).toMillis() + DATE_PRECISION_MILLIS;
+        if (least <= 0 && most >= 0) {
+            return Finding.ok(check, "within " + Text.grouped(Math.max(-least, most)) + " ms of this one");
+        }
+        long off = least > 0 ? least : -most;
+        String found =
+                String.format(Locale.ROOT, "at least %,d ms %s this one", off, least > 0 ? "ahead of" : "behind");
+        return off > DRIFT_MILLIS
+                ? Finding.wrong(check, found, "on both machines " + CLOCK_REMEDY)
+                : Finding.note(check, found, CLOCK_REMEDY);
+    }
+
+    /** @param directory need not be there: then of what it would be made in */
+    static List<Finding> disk(Path directory) {
+        Path there = existing(directory.toAbsolutePath().normalize());
+        String where =
+                there.equals(directory.toAbsolutePath().normalize()) ? "" : " in " + there + ", where it would be made";
+        if (!Files.isDirectory(there)) {
+            return List.of(Finding.wrong("disk", there + " is no directory", "name a directory with --data"));
+        }
+        if (!Files.isWritable(there)) {
+            return List.of(Finding.wrong(
+                    "disk",
+                    there + " cannot be written to",
+                    "make it this user's ('chown'), or see whether the disk is mounted read-only"));
+        }
+        try {
+            return List.of(
+                    room(
+                            Files.getFileStore(there).getUsableSpace(),
+                            Files.getFileStore(there).getTotalSpace(),
+                            where),
+                    syncs(medianSyncMillis(there)));
+        } catch (IOException e) {
+            return List.of(Finding.wrong(
+                    "disk",
+                    there + " cannot be written to (" + Failure.fileReason(e) + ")",
+                    "see to the disk, then ask again"));
+        }
+    }
+
+    private static Path existing(Path directory) {
+        Path at = directory;
+        while (!Files.exists(at) && at.getParent() != null) {
+            at = at.getParent();
+        }
+        return at;
+    }
+
+    /** @param where as a suffix, where it is not the directory itself */
+    static Finding room(long free, long all, String where) {
+        long percent = all == 0 ? 0 : free * PERCENT / all;
+        String found = Text.bytes(free) + " free of " + Text.bytes(all) + " (" + percent + " %)" + where;
+        if (free < FREE_NEEDED) {
+            return Finding.wrong("disk", found, "free some: with less than 1 GiB a store may not open again");
+        }
+        return free < all * FREE_PART_WANTED
+                ? Finding.note("disk", found, "free some before it is full: a full disk costs taps")
+                : Finding.ok("disk", found);
+    }
+
+    /** @param millis how long a sync takes */
+    static Finding syncs(double millis) {
+        String found = String.format(Locale.ROOT, "a sync takes %.2f ms", millis);
+        if (millis < IMPOSSIBLE_SYNC_MILLIS) {
+            return Finding.note(
+                    "sync", found, "nothing reaches a disk in that time: after a power cut data may be missing");
+        }
+        return millis > SLOW_SYNC_MILLIS
+                ? Finding.note("sync", found, "each tap waits for one or two: use a faster disk, or one of its own")
+                : Finding.ok("sync", found);
+    }
+
+    private static double medianSyncMillis(Path directory) throws IOException {
+        Path trial = Files.createTempFile(directory, "doctor-", ".tmp");
+        try (FileChannel channel = FileChannel.open(trial, StandardOpenOption.WRITE)) {
+            long[] nanos = new long[SYNCS];
+            for (int i = 0; i < SYNCS; i++) {
+                channel.write(ByteBuffer.allocate(TRIAL_BYTES));
+                long start = System.nanoTime();
+                channel.force(false);
+                nanos[i] = System.nanoTime() - start;
+            }
+            Arrays.sort(nanos);
+            return nanos[SYNCS / 2] / NANOS_PER_MILLI;
+        } finally {
+            Files.deleteIfExists(trial);
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** How results look: JSON, tables, colour, progress. Knows nothing of nodes. */
-package dev.likewise.cli.output;

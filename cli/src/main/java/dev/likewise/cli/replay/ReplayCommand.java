@@ -1,0 +1,270 @@
+package dev.likewise.cli.replay;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.command.ClientCommand;
+import dev.likewise.cli.replay.Player.PlayOptions;
+import dev.likewise.cli.replay.Player.Played;
+import dev.likewise.cli.replay.Player.Spread;
+import dev.likewise.cli.replay.Trace.Outcome;
+import dev.likewise.cli.replay.Verifier.Verification;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.ProgressBar;
+import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code likewise replay}. */
+@Command(
+        name = "replay",
+        description = {
+            "Plays recorded taps, ts_ms,user,post,action, in order: many users at a time, each user's taps one after the"
+                    + " other with one session. A tap that a node does not take goes to the next --url.",
+            "With --verify it then waits until the regions agree (--timeout, default: 60s) and compares every post in"
+                    + " every region with the file's own outcome. Exit code 0 if all are right, else 1."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  likewise replay likes.csv --verify --url 127.0.0.1:8080 --url 127.0.0.1:8081",
+            "  likewise replay likes.csv --rate 500 --spread user --seed 7",
+            "  likewise replay likes.csv --spread first --concurrency 16 --json"
+        })
+public final class ReplayCommand extends ClientCommand {
+    private static final Duration AGREE_TIMEOUT = Duration.ofSeconds(60);
+    private static final int CONCURRENCY_MAX = 1024;
+
+    @Parameters(paramLabel = "FILE.csv", description = "The taps.")
+    Path file;
+
+    @Option(
+            names = "--spread",
+            paramLabel = "random|user|first",
+            defaultValue = "random",
+            description = "Which --url a tap goes to: any, one for each user, or the first (default: random).")
+    String spread;
+
+    @Option(names = "--seed", paramLabel = "N", description = "Repeats the chance of an earlier run.")
+    Long seed;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N|max",
+            defaultValue = "max",
+            description = "Taps a second, or as fast as nodes answer (default: max).")
+    String rate;
+
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            defaultValue = "64",
+            description = "Taps in flight at most (default: 64).")
+    int concurrency;
+
+    @Option(
+            names = "--give-up",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            description = "How long to go on trying one tap (default: 60s).")
+    Duration giveUpAfter;
+
+    @Option(names = "--verify", description = "Compare the outcome with the file's own.")
+    boolean verify;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            defaultValue = "2s",
+            description =
+                    "How long regions that agree on something wrong must stay so to be called wrong (default: 2s).")
+    Duration settle;
+
+    public ReplayCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(Output output) {
+        PlayOptions options = options();
+        if (who().isKnown()) {
+            throw Failure.usage(
+                    "replay plays the users of its file: leave out --user and tokens, on nodes with auth none");
+        }
+        Trace trace = Trace.read(file);
+        Outcome outcome = Outcome.of(trace);
+        List<NodeClient> nodes = nodes();
+        output.note("seed " + options.seed());
+        Played played = play(trace, nodes, options, output);
+        Verification verification = null;
+        try {
+            if (verify) {
+                verification = new Verifier(nodes, shell.time(), settle).verify(outcome, timeoutOr(AGREE_TIMEOUT));
+            }
+        } finally {
+            // The taps were played, so the report is due even if the verification fails.
+            new Report(file, trace, outcome, options, played, verification).say(output);
+        }
+        return verification == null || verification.isRight() ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private Played play(Trace trace, List<NodeClient> nodes, PlayOptions options, Output output) {
+        Player player = new Player(trace, nodes, options, shell.time());
+        if (!output.progressWanted()) {
+            return player.play(() -> {});
+        }
+        ProgressBar bar = new ProgressBar(trace.taps(), "taps", shell.time().nanos());
+        try {
+            return player.play(() ->
+                    output.progress(bar.at(player.played().taps(), shell.time().nanos())));
+        } finally {
+            output.progress("");
+        }
+    }
+
+    private PlayOptions options() {
+        if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
+            throw Failure.usage("--concurrency: " + concurrency + " (expected: 1 to " + CONCURRENCY_MAX + ")");
+        }
+        long chosen = seed == null ? new SplittableRandom().nextInt(1, 1_000_000) : seed;
+        return new PlayOptions(spread(), chosen, concurrency, tapsPerSecond(), giveUpAfter);
+    }
+
+    private Spread spread() {
+        for (Spread one : Spread.values()) {
+            if (one.name().toLowerCase(Locale.ROOT).equals(spread)) {
+                return one;
+            }
+        }
+        throw Failure.usage("--spread: '" + spread + "' (expected: random, user or first)");
+    }
+
+    private double tapsPerSecond() {
+        if (rate.equals("max")) {
+            return 0;
+        }
+        if (rate.matches("[0-9]{1,7}(\\.[0-9]{1,3})?") && Double.parseDouble(rate) > 0) {
+            return Double.parseDouble(rate);
+        }
+        throw Failure.usage("--rate: '" + rate + "' (expected: taps a second, or max)");
+    }
+
+    /**
+     * The result of the command.
+     *
+     * @param verification null without {@code --verify}
+     */
+    private record Report(
+            Path file, Trace trace, Outcome outcome, PlayOptions options, Played played, Verification verification) {
+        private static final int DIFFERENCES_SHOWN = 10;
+
+        void say(Output output) {
+            if (output.isJson()) {
+                output.json(json());
+            } else {
+                print(output);
+            }
+        }
+
+        private Map<String, Object> json() {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("file", file);
+            json.put("spread", options.spread().name().toLowerCase(Locale.ROOT));
+            json.put("seed", options.seed());
+            json.put("taps", played.taps());
+            json.put("retries", played.retries());
+            json.put("failovers", played.failovers());
+            json.put("seconds", played.time().toMillis() / 1e3);
+            json.put("taps_per_second", Math.round(played.rate()));
+            json.put("users", trace.users());
+            json.put("posts", trace.posts().size());
+            json.put("pairs", outcome.pairs());
+            json.put("live_pairs", outcome.livePairs());
+            json.put("verification", verification == null ? null : verificationJson());
+            return json;
+        }
+
+        private Map<String, Object> verificationJson() {
+            List<Map<String, Object>> differences = verification.differences().stream()
+                    .limit(DIFFERENCES_SHOWN)
+                    .map(Report::json)
+                    .toList();
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("right", verification.isRight());
+            json.put("regions_agree", verification.agree());
+            json.put("waited_ms", verification.waited().toMillis());
+            json.put("wrong_posts", verification.wrongByRegion());
+            json.put("differences", differences);
+            return json;
+        }
+
+        private static Map<String, Object> json(Verification.Difference difference) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("post", difference.post());
+            json.put("region", difference.region());
+            json.put("expected", difference.expected());
+            json.put("shown", difference.shown() < 0 ? null : difference.shown());
+            return json;
+        }
+
+        private void print(Output output) {
+            output.table(new Table("", "")
+                    .row("taps", played.taps())
+                    .row("time", Text.seconds(played.time()))
+                    .row("rate", Text.grouped(Math.round(played.rate())) + "/s")
+                    .row("retries", played.retries())
+                    .row("failovers", played.failovers())
+                    .row("users", trace.users())
+                    .row("posts", trace.posts().size())
+                    .row("pairs", outcome.pairs())
+                    .row("live pairs", outcome.livePairs()));
+            if (verification != null) {
+                output.line("");
+                printVerification(output);
+            }
+        }
+
+        private void printVerification(Output output) {
+            Table table = new Table("REGION", "POSTS", "RIGHT", "WRONG");
+            verification
+                    .wrongByRegion()
+                    .forEach((region, wrong) ->
+                            table.row(region, verification.posts(), verification.posts() - wrong, wrong));
+            output.table(table);
+            if (!verification.isRight()) {
+                output.line("");
+                Table differences = new Table("POST", "REGION", "FILE SAYS", "SHOWN");
+                verification.differences().stream()
+                        .limit(DIFFERENCES_SHOWN)
+                        .forEach(difference -> differences.row(
+                                difference.post(),
+                                difference.region(),
+                                difference.expected(),
+                                difference.shown() < 0 ? "-" : (Object) difference.shown()));
+                output.table(differences);
+            }
+            output.verdict(verification.isRight(), verdict());
+        }
+
+        private String verdict() {
+            String after = " (after " + Text.seconds(verification.waited()) + ")";
+            if (verification.isRight()) {
+                return "right: every post in every region is what the file says" + after;
+            }
+            String wrong = Text.count(verification.differences().size(), "difference") + " from the file" + after;
+            return verification.agree()
+                    ? "wrong: the regions agree, but with " + wrong + "; were there likes on these posts before?"
+                    : "wrong: the regions still differ, with " + wrong;
+        }
+    }
+}

@@ -72,7 +72,7 @@ public final class ErrorReport {
 
     /** The JVM has not enough memory for this command. */
     int exhausted(Error e) {
-        say("there is not memory enough for this command (" + e + "): ask for less at once, or give more with"
+        say("there is not enough memory for this command (" + e + "): ask for less at once, or give more with"
                 + " LIKEWISE_JAVA_OPTS=-Xmx2g");
         return ExitCode.BUG;
     }
@@ -105,8 +105,8 @@ public final class ErrorReport {
     }
 
     /**
-     * Says in plain words what is wrong with a command line, and where to read on. picocli's own messages speak of arguments, indices and
-     * Java types.
+     * Says in plain words what is wrong with a command line, and where to read on. picocli's own messages speak of
+     * arguments, indices and Java types.
      */
     public static String sentence(ParameterException e) {
         String why = why(e);

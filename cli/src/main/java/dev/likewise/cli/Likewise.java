@@ -67,7 +67,7 @@ final class Likewise extends BaseCommand {
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
-            description = "Which version this is.")
+            description = "Print the version.")
     boolean version;
 
     private Likewise(Shell shell) {
@@ -107,7 +107,7 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new CompletionCommand(shell));
         if (Boolean.getBoolean(LAUNCHED)) {
             line.addSubcommand(OtherJar.command(
-                    "sim", "Simulates whole clusters on virtual time, one schedule a seed, and checks laws."));
+                    "sim", "Simulates whole clusters on virtual time, one schedule per seed, and checks laws."));
             line.addSubcommand(
                     OtherJar.command("chaos", "Puts faults into real processes and judges what clients saw."));
         }
@@ -140,8 +140,8 @@ final class Likewise extends BaseCommand {
     }
 
     /**
-     * A command of another jar, for the help only. The launcher looks at the first word and starts the right jar. Without the launcher, as
-     * in the container image, there is no such command.
+     * A command of another jar, for the help only. The launcher looks at the first word and starts the right jar.
+     * Without the launcher, as in the container image, there is no such command.
      */
     private record OtherJar(String name) implements Callable<Integer> {
         static CommandLine command(String name, String description) {

@@ -44,8 +44,8 @@ public final class Main {
     }
 
     /**
-     * Moves options that all commands have from before the command to behind it, as picocli expects them there. Also turns {@code help
-     * like} into {@code like --help}.
+     * Moves options that all commands have from before the command to behind it, as picocli expects them there. Also
+     * turns {@code help like} into {@code like --help}.
      */
     static String[] globalsLast(String... arguments) {
         List<String> rest = new ArrayList<>(List.of(arguments));

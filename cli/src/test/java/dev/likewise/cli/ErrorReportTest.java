@@ -1,11 +1,11 @@
 package dev.likewise.cli;
 
-import dev.likewise.cli.shell.Output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,7 +13,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 class ErrorReportTest {
     private final StringWriter err = new StringWriter();
@@ -66,9 +65,8 @@ class ErrorReportTest {
     static final class Thrower extends BaseCommand {
         private final RuntimeException thrown;
 
-        
-
-        Thrower(Shell shell, RuntimeException thrown) { super(shell);
+        Thrower(Shell shell, RuntimeException thrown) {
+            super(shell);
             this.thrown = thrown;
         }
 

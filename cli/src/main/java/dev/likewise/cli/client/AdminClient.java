@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The admin port of one node. Safe for all threads. Every call blocks, and throws {@link Unreachable} or {@link Refused}. */
+/**
+ * The admin port of one node. Safe for all threads. Every call blocks, and throws {@link Unreachable} or
+ * {@link Refused}.
+ */
 public final class AdminClient implements AutoCloseable {
     private static final int NOT_FOUND = 404;
 

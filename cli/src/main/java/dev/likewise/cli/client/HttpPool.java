@@ -14,10 +14,11 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Connections to one server: one for each simultaneous caller. The connection that was used last is used next. Safe for all
- * threads.
+ * Connections to one server: one for each simultaneous caller. The connection that was used last is used next. Safe for
+ * all threads.
  *
- * <p>Every call must be safe to repeat: if the server closed an idle connection, the pool sends the call again on a new one.
+ * <p>Every call must be safe to repeat: if the server closed an idle connection, the pool sends the call again on a new
+ * one.
  */
 public final class HttpPool implements AutoCloseable {
     private final URI base;

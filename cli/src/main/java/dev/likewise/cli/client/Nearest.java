@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
-/** Several nodes as one. Calls go to the nearest node that answers, and to the next one if that node is away or overloaded. */
+/**
+ * Several nodes as one. Calls go to the nearest node that answers, and to the next one if that node is away or
+ * overloaded.
+ */
 public final class Nearest {
     private final List<NodeClient> nodes;
     private List<NodeClient> byDistance;

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The public port of one node. Safe for all threads. Every call blocks, throws {@link Unreachable} or {@link Refused}, and can be
- * repeated without harm.
+ * The public port of one node. Safe for all threads. Every call blocks, throws {@link Unreachable} or {@link Refused},
+ * and can be repeated without harm.
  */
 public final class NodeClient implements AutoCloseable {
     /** The largest limit of {@link #events}. */
@@ -61,12 +61,16 @@ public final class NodeClient implements AutoCloseable {
         return caller.send(call, TapAnswer::of);
     }
 
-    /** Counts of posts in the given order, with {@code liked} if the user is known. Sends as many calls as necessary. */
+    /**
+     * Counts of posts in the given order, with {@code liked} if the user is known. Sends as many calls as necessary.
+     */
     public Answer<Map<String, Counted>> counts(Who who, List<String> posts) {
         return freshCounts(who, posts).map(Counts::posts);
     }
 
-    /** The same with the age of the last counts. Posts are in the body, because an id in a query cannot have a comma. */
+    /**
+     * The same with the age of the last counts. Posts are in the body, because an id in a query cannot have a comma.
+     */
     public Answer<Counts> freshCounts(Who who, List<String> posts) {
         Map<String, Counted> all = new LinkedHashMap<>();
         Answer<Counts> last = null;

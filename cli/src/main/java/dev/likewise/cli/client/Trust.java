@@ -57,7 +57,7 @@ public final class Trust {
             context.init(null, managers.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("Java's own kinds of stores and contexts", e);
+            throw new IllegalStateException("Java lacks its default key store or TLS", e);
         }
     }
 

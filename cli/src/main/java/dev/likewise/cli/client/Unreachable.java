@@ -40,7 +40,7 @@ public final class Unreachable extends Failure {
         return new Unreachable(
                 url + " shows a certificate that is not trusted, or not for this host (" + innermost(cause) + ")",
                 "shows a certificate that is not trusted",
-                "name a file with who signed it by --ca-file, or check " + option,
+                "give its CA certificate with --ca-file, or check " + option,
                 cause);
     }
 

@@ -43,7 +43,10 @@ public record Who(Optional<String> user, Optional<String> token, Optional<String
         return call;
     }
 
-    /** Nodes refuse a question mark in the header, because many clients send one in place of a character that is not ASCII. */
+    /**
+     * Nodes refuse a question mark in the header, because many clients send one in place of a character that is not
+     * ASCII.
+     */
     private static boolean fitsHeader(String user) {
         return HttpCall.isPrintableAscii(user) && user.equals(user.trim()) && user.indexOf('?') < 0;
     }

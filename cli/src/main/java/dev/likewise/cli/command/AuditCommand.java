@@ -30,13 +30,11 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise audit}. */
 @Command(
         name = "audit",
-        description =
-                "Holds what nodes have stored against its laws: columns against the likes they count, what users like"
-                        + " against the likes themselves, and counts against both. Exit code 0 if all is well, 1 if something"
-                        + " was wrong, also if it was repaired.",
+        description = "Checks that the columns, users' lists and counts of nodes match their stored likes. Exit"
+                + " code 0 if they do, 1 if something was wrong, even if it was repaired.",
         footer = {
             "",
-            "An audit goes on in its node when this command is interrupted or --timeout is over.",
+            "After Ctrl-C or --timeout the node continues the audit.",
             "",
             "Examples:",
             "  likewise audit",
@@ -47,12 +45,10 @@ public final class AuditCommand extends ClientCommand {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-    @Parameters(paramLabel = "POST", arity = "0..*", description = "Only these posts; else everything.")
+    @Parameters(paramLabel = "POST", arity = "0..*", description = "The posts to audit (default: all).")
     List<String> posts = new ArrayList<>();
 
-    @Option(
-            names = "--repair",
-            description = "Put right what a node may put right: its own columns, and its users' lists.")
+    @Option(names = "--repair", description = "Repair the node's own columns and its users' lists.")
     boolean repair;
 
     public AuditCommand(Shell shell) {

@@ -21,13 +21,12 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise backup}. */
 @Command(
         name = "backup",
-        description =
-                "Has a node copy its store into a new directory below its setting backup-dir, while taps go on. All"
-                        + " that was acknowledged before is in the copy. 'likewise restore' puts it back. A backup in the data"
-                        + " directory's own file system is quick and shares files with the store: take it elsewhere.",
+        description = "Copies a running node's store into a new directory in its backup-dir. The copy has all"
+                + " taps acknowledged before. 'likewise restore' puts it back. On the store's file system a"
+                + " backup is fast but shares files with the store, so copy it elsewhere.",
         footer = {
             "",
-            "A backup goes on in its node when this command is interrupted or --timeout is over; by default it waits.",
+            "The command waits for the backup. After Ctrl-C or --timeout the node continues it.",
             "",
             "Examples:",
             "  likewise backup us-2026-11-29 --dry-run",
@@ -38,8 +37,7 @@ public final class BackupCommand extends ClientCommand {
 
     @Parameters(
             paramLabel = "NAME",
-            description =
-                    "What to call it, and its directory: letters, digits, '.', '_' and '-'. One that is not there yet.")
+            description = "A new name for the backup and its directory: letters, digits, '.', '_' and '-'.")
     String name;
 
     @Mixin

@@ -17,12 +17,12 @@ public abstract class BaseCommand implements Callable<Integer> {
 
     protected final Shell shell;
 
-    @Option(names = "--json", description = "JSON on standard output, and nothing else there.")
+    @Option(names = "--json", description = "Print only JSON on standard output.")
     private boolean json;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "No notes and no progress; only results.")
+            description = "Print only results, without notes or progress.")
     private boolean quiet;
 
     @Option(
@@ -30,7 +30,7 @@ public abstract class BaseCommand implements Callable<Integer> {
             description = "Also show each call and its status, on standard error.")
     private boolean verbose;
 
-    @Option(names = "--debug", description = "A stack trace with an error.")
+    @Option(names = "--debug", description = "Print a stack trace with an error.")
     boolean debug;
 
     @Option(

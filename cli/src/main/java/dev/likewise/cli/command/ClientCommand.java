@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Which nodes are asked, and on whose behalf; what every command that talks to nodes understands. */
+/** A command that calls nodes. Its options say which nodes, and as which user. It closes its clients at the end. */
 public abstract class ClientCommand extends BaseCommand {
     private static final String URL_VARIABLE = "LIKEWISE_URL";
     private static final String ADMIN_VARIABLE = "LIKEWISE_ADMIN";
@@ -33,41 +33,37 @@ public abstract class ClientCommand extends BaseCommand {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description =
-                    "A node's HTTP address; may be given several times. Else LIKEWISE_URL, else " + URL_DEFAULT + ".")
+            description = "A node's HTTP address; repeatable. Default: LIKEWISE_URL, else " + URL_DEFAULT + ".")
     List<String> urls = new ArrayList<>();
 
     @Option(
             names = "--admin",
             paramLabel = "URL",
-            description = "A node's admin address; may be given several times. Else LIKEWISE_ADMIN, else "
-                    + ADMIN_DEFAULT + ".")
+            description = "A node's admin address; repeatable. Default: LIKEWISE_ADMIN, else " + ADMIN_DEFAULT + ".")
     List<String> admins = new ArrayList<>();
 
     @Option(
             names = "--user",
             paramLabel = "USER",
-            description = "On whose behalf, where nodes run with auth none. Else LIKEWISE_USER.")
+            description = "The user, for nodes with auth none. Default: LIKEWISE_USER.")
     String user;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file with a bearer token. Else LIKEWISE_TOKEN, the token or such a file.")
+            description = "A file with a bearer token. Default: LIKEWISE_TOKEN, which holds a token or a file name.")
     Path tokenFile;
 
     @Option(
             names = "--admin-token-file",
             paramLabel = "FILE",
-            description = "A file with the token of admin ports. Else LIKEWISE_ADMIN_TOKEN_FILE, as nodes have it.")
+            description = "A file with the token for admin ports. Default: LIKEWISE_ADMIN_TOKEN_FILE.")
     Path adminTokenFile;
 
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
-            description =
-                    "A file with the certificates (PEM) of who signs the nodes', where Java does not know them. Else"
-                            + " LIKEWISE_CA_FILE.")
+            description = "A PEM file with the CA certificates to trust instead of Java's. Default: LIKEWISE_CA_FILE.")
     Path caFile;
 
     @Option(
@@ -96,7 +92,7 @@ public abstract class ClientCommand extends BaseCommand {
         return timeout == null || timeout.compareTo(CALL_TIMEOUT) > 0 ? CALL_TIMEOUT : timeout;
     }
 
-    /** The timeout of the whole command, where one is meant. */
+    /** The timeout of the whole command, for commands that wait. */
     protected Duration timeoutOr(Duration otherwise) {
         return timeout == null ? otherwise : timeout;
     }
@@ -125,7 +121,7 @@ public abstract class ClientCommand extends BaseCommand {
 
     /** A client for each {@code --admin}. */
     List<AdminClient> adminClients() {
-        // A user's token is nobody's business on an admin port.
+        // Never send a user's token to an admin port.
         Who who = new Who(Optional.empty(), adminToken(), Optional.empty());
         Trust trust = trust();
         List<AdminClient> nodes = admins().stream()
@@ -136,9 +132,9 @@ public abstract class ClientCommand extends BaseCommand {
     }
 
     /**
-     * The client for {@code --admin}, of a command that asks one node.
+     * The client of a command that calls only one node.
      *
-     * @param command what it is called
+     * @param why starts the error message if several nodes are given
      */
     AdminClient adminClient(String why) {
         List<AdminClient> nodes = adminClients();
@@ -155,7 +151,7 @@ public abstract class ClientCommand extends BaseCommand {
         return new Who(named, token(), Optional.empty());
     }
 
-    /** @throws Failure if nobody is named */
+    /** @throws Failure if neither a user nor a token is given */
     Who whoRequired() {
         Who who = who();
         if (!who.isKnown()) {
@@ -164,20 +160,20 @@ public abstract class ClientCommand extends BaseCommand {
         return who;
     }
 
-    /** The URLs that were given, here or by the environment; none is assumed. */
+    /** The URLs from options or the environment, without the default. */
     protected List<URI> givenUrls() {
         return isUrlGiven() ? urls() : List.of();
     }
 
-    /** A client for each admin address that was given, here or by the environment; none is assumed. */
+    /** A client for each admin address from options or the environment, without the default. */
     protected List<AdminClient> givenAdmins() {
         return isAdminGiven() ? adminClients() : List.of();
     }
 
     /**
-     * What to do about a member that others wait for, with the whole command.
+     * Advice with the full command that retires a member.
      *
-     * @param admin the admin port to tell, if it is known
+     * @param admin the admin port for that command, if known
      */
     String retireHint(String replica, Optional<URI> admin) {
         String command = Shell.program() + " retire " + replica + " --admin "
@@ -188,7 +184,7 @@ public abstract class ClientCommand extends BaseCommand {
                 + (admin.isPresent() ? "" : ", URL being the admin port of any node");
     }
 
-    /** The first admin address that was given, here or by the environment; none is assumed. */
+    /** The first admin address from options or the environment, without the default. */
     Optional<URI> givenAdmin() {
         return isAdminGiven() ? Optional.of(admins().get(0)) : Optional.empty();
     }
@@ -201,7 +197,7 @@ public abstract class ClientCommand extends BaseCommand {
         return !admins.isEmpty() || !isBlank(shell.environment().get(ADMIN_VARIABLE));
     }
 
-    /** Whose certificates are believed. */
+    /** The certificates to trust. */
     protected Trust trust() {
         if (caFile != null) {
             return trust("--ca-file", caFile);
@@ -238,7 +234,7 @@ public abstract class ClientCommand extends BaseCommand {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        // A token is made of letters, digits, '-', '_' and dots, so a slash or an existing file cannot be one.
+        // A token has only letters, digits, '-', '_' and dots. A slash or an existing file means a path.
         return Optional.of(
                 token.indexOf('/') >= 0 || Files.exists(Path.of(token))
                         ? read("LIKEWISE_TOKEN", Path.of(token))
@@ -284,7 +280,7 @@ public abstract class ClientCommand extends BaseCommand {
                 return uri;
             }
         } catch (URISyntaxException e) {
-            // falls through: the message below says what is expected
+            // The message below says what is expected.
         }
         throw Failure.usage(option + ": '" + text + "' (expected: http://HOST:PORT or https://HOST:PORT)");
     }

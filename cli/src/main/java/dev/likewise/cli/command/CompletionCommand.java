@@ -16,11 +16,11 @@ import picocli.CommandLine.Spec;
 /** {@code likewise completion}. */
 @Command(
         name = "completion",
-        description = "A script that has bash or zsh complete commands and options when Tab is pressed.",
+        description = "Prints a script for Tab completion in bash or zsh.",
         footer = {
             "",
             "For this shell only, in bash: source <(likewise completion bash)",
-            "In zsh, behind compinit:      source <(likewise completion zsh)",
+            "In zsh, after compinit:       source <(likewise completion zsh)",
             "",
             "Examples:",
             "  likewise completion bash",
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         })
 public final class CompletionCommand extends BaseCommand {
     private static final List<String> SHELLS = List.of("bash", "zsh");
-    /** zsh runs bash's completions once it is told to; the script itself finds out in which of the two it is. */
+    /** Lets zsh run bash's completions. The script itself detects the shell. */
     private static final String ZSH = """
             autoload -Uz compinit bashcompinit
             (( $+functions[compdef] )) || compinit

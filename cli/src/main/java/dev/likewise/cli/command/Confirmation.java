@@ -4,7 +4,7 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import picocli.CommandLine.Option;
 
-/** Of commands that change what cannot easily be changed back: they say what would happen, and ask before it does. */
+/** The options of commands that are hard to undo. Such a command says what it would do, and asks first. */
 public final class Confirmation {
     @Option(names = "--dry-run", description = "Only say what would happen.")
     boolean dryRun;
@@ -12,18 +12,17 @@ public final class Confirmation {
     @Option(names = "--yes", description = "Do not ask.")
     boolean yes;
 
-    /** Whether only to say what would happen. */
     public boolean isDryRun() {
         return dryRun;
     }
 
     /**
-     * Comes back if the person at the terminal wants it, or has said so with {@code --yes}.
+     * Returns if the user confirms at the terminal, or gave {@code --yes}.
      *
      * @param words what would happen
-     * @param answer what has to be typed
-     * @param otherwise what is so if it is not
-     * @throws Failure if something else was typed, or nobody is there
+     * @param answer what the user must type
+     * @param otherwise the start of the error message
+     * @throws Failure if the user types something else, or there is no terminal
      */
     public void require(Shell shell, String words, String answer, String otherwise) {
         boolean wanted = yes

@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise count}. */
 @Command(
         name = "count",
-        description = "How many people like some posts, as the nearest node knows.",
+        description = "Shows the like counts of posts, from the nearest node.",
         footer = {
             "",
-            "With -q only the numbers, one a line.",
+            "-q prints only the numbers, one per line.",
             "",
             "Examples:",
             "  likewise count p1",
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "  likewise count p1 -q --url http://127.0.0.1:8082"
         })
 public final class CountCommand extends ClientCommand {
-    /** Before anybody counted likes with this. */
+    /** An {@code as_of} before this time means that the node has never heard from some member. */
     private static final Instant LONG_AGO = Instant.parse("2000-01-01T00:00:00Z");
 
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
@@ -57,7 +57,7 @@ public final class CountCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Why the counts may be far off, if they may: a count that is merely plausible must not pass for one. */
+    /** A warning if the counts may be far off. A user cannot see that from the numbers. */
     private Optional<String> doubt(NodeClient node, Counts counts) {
         if (counts.asOf().isPresent() && counts.asOf().get().isBefore(LONG_AGO)) {
             List<String> unheard = unheard(node);
@@ -80,7 +80,7 @@ public final class CountCommand extends ClientCommand {
         try {
             return node.unheard();
         } catch (Failure e) {
-            // The general doubt will do.
+            // The general warning is enough.
             return List.of();
         }
     }
@@ -91,7 +91,7 @@ public final class CountCommand extends ClientCommand {
             return regions.value().keySet().stream()
                     .allMatch(region -> region.equals(regions.region()) || behind.contains(region));
         } catch (Failure e) {
-            // The counts are there; that doubts about them cannot be told is no reason to keep them back.
+            // Show the counts even if this check fails.
             return false;
         }
     }

@@ -16,14 +16,13 @@ import picocli.CommandLine.Option;
 /** {@code likewise events}. */
 @Command(
         name = "events",
-        description =
-                "What a node has counted itself, as events: one JSON object a line, each once, in the order of its"
-                        + " log. Over all nodes the deltas of a post add up to its count.",
+        description = "Prints what a node has counted, as events in log order: one JSON object per line, each"
+                + " once. The deltas of a post from all nodes add up to its count.",
         footer = {
             "",
-            "Each event has a cursor; --after with the last one that was handled goes on behind it. With --follow a node"
-                    + " that starts again is waited for, and nothing is missed or said twice. Where events are not kept any"
-                    + " more the command says where what is kept begins, and ends with 4.",
+            "To continue, give --after the cursor of the last event that you handled. --follow waits"
+                    + " for a node that restarts, and neither misses nor repeats events. If the node no longer has"
+                    + " the events, the command names the oldest cursor and exits with 4.",
             "",
             "Examples:",
             "  likewise events --limit 10",
@@ -34,15 +33,14 @@ public final class EventsCommand extends ClientCommand {
     @Option(
             names = "--after",
             paramLabel = "CURSOR",
-            description =
-                    "Begin behind this event: its cursor, 0 for the very first, end for those to come. Without it,"
-                            + " with the oldest that is kept.")
+            description = "Start after this cursor; 0 for the very first event, end for new events only. Default: the"
+                    + " oldest event that is kept.")
     String after;
 
-    @Option(names = "--follow", description = "Go on with what happens, until Ctrl-C.")
+    @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
     boolean follow;
 
-    @Option(names = "--limit", paramLabel = "N", description = "End after so many events.")
+    @Option(names = "--limit", paramLabel = "N", description = "Stop after N events.")
     Long limit;
 
     @Option(

@@ -24,11 +24,11 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise explain}. */
 @Command(
         name = "explain",
-        description = "What each node holds of one like: when it was tapped last and where, whether it is a like or an"
-                + " unlike, who has counted it, which of it wins, and why. Exit code 0 if all hold the same, else 1.",
+        description = "Shows one like on each node: its last tap and the replicas that counted it. Says which tap"
+                + " wins and why. Exit code 0 if all nodes agree, else 1.",
         footer = {
             "",
-            "Where nodes run with auth jwt it needs a token with the scope inspect.",
+            "Nodes with auth jwt need a token with the scope inspect.",
             "",
             "Examples:",
             "  likewise explain p1 u1",
@@ -39,7 +39,7 @@ public final class ExplainCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "POST", description = "The post.")
     String post;
 
-    @Parameters(index = "1", paramLabel = "USER", description = "Whose like.")
+    @Parameters(index = "1", paramLabel = "USER", description = "The user.")
     String member;
 
     public ExplainCommand(Shell shell) {
@@ -93,7 +93,7 @@ public final class ExplainCommand extends ClientCommand {
         }
     }
 
-    /** What the time in the column before leaves out: the microseconds and the counter. */
+    /** The parts of a stamp that the printed time lacks: the microseconds and the counter. */
     private static String place(Stamp stamp) {
         return "+" + stamp.time().micros() % 1000 + " µs #" + stamp.time().counter();
     }
@@ -172,7 +172,7 @@ public final class ExplainCommand extends ClientCommand {
                 return what + " is the last tap"
                         + (agree()
                                 ? ""
-                                : ", but not all hold the same under its stamp, which no run of the protocol leaves: see"
+                                : ", but not all hold the same under its stamp, which must never happen: see"
                                         + " likewise audit");
             }
             List<String> losers = new ArrayList<>();

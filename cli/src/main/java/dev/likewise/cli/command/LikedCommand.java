@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise liked}. */
 @Command(
         name = "liked",
-        description = "Whether a user likes some posts. Exit code 0 if all of them, else 1.",
+        description = "Shows whether a user likes posts. Exit code 0 if the user likes all of them, else 1.",
         footer = {"", "Examples:", "  likewise liked p1 --user u1", "  likewise liked p1 p2 p3 --user u1 --json"})
 public final class LikedCommand extends ClientCommand {
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise link}. */
 @Command(
         name = "link",
-        description = "Puts a fault on a node's link to a peer, or takes all faults off it. Only where the node runs in"
-                + " development ('likewise dev') or with chaos true.",
+        description = "Injects a fault into a node's link to a peer, or heals the link. The node must run under"
+                + " 'likewise dev' or with chaos true.",
         footer = {
             "",
             "Examples:",
@@ -32,29 +32,29 @@ public final class LinkCommand extends ClientCommand {
             description = "The peer: its region, region/node, node name or replica id, if that names exactly one.")
     String peer;
 
-    @Option(names = "--cut", description = "Nothing passes.")
+    @Option(names = "--cut", description = "Drop all frames.")
     boolean cut;
 
-    @Option(names = "--heal", description = "Takes all faults off the link.")
+    @Option(names = "--heal", description = "Remove all faults from the link.")
     boolean heal;
 
     @Option(
             names = "--delay",
             paramLabel = "MS",
             converter = MillisConverter.class,
-            description = "Added to each frame: milliseconds, or a time like 2s.")
+            description = "Delay each frame: milliseconds, or a time like 2s.")
     Duration delay;
 
     @Option(names = "--loss", paramLabel = "SHARE", description = "The share of frames that is dropped, 0 to 1.")
     Double loss;
 
-    @Option(names = "--one-way", paramLabel = "in|out", description = "Only what comes in, or only what goes out.")
+    @Option(names = "--one-way", paramLabel = "in|out", description = "Affect only incoming or only outgoing frames.")
     String oneWay;
 
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "Heals by itself after so long; a number alone is seconds.")
+            description = "Heal the link after this time; a number alone is seconds.")
     Duration atMost;
 
     public LinkCommand(Shell shell) {

@@ -27,13 +27,13 @@ public abstract class ListCommand extends ClientCommand {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "50",
-            description = "How many at once, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+            description = "Entries per page, 1 to 1000 (default: ${DEFAULT-VALUE}).")
     int limit;
 
-    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Go on where an answer before ended.")
+    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Continue at the cursor of an earlier answer.")
     String cursor;
 
-    @Option(names = "--all", description = "All of the list, page by page.")
+    @Option(names = "--all", description = "Show all pages.")
     boolean all;
 
     private final String list;
@@ -52,10 +52,10 @@ public abstract class ListCommand extends ClientCommand {
     /** {@code likewise likers}. */
     @Command(
             name = "likers",
-            description = "Who likes a post, by user id, as the nearest node knows. Nodes tell users only.",
+            description = "Lists the users who like a post, by id, from the nearest node. Needs a user or a token.",
             footer = {
                 "",
-                "With -q only the ids, one a line; with --all --json an object for each page.",
+                "-q prints only the ids, one per line. --all --json prints one object per page.",
                 "",
                 "Examples:",
                 "  likewise likers p1 --user u1",
@@ -83,10 +83,10 @@ public abstract class ListCommand extends ClientCommand {
     /** {@code likewise likes}. */
     @Command(
             name = "likes",
-            description = "What a user likes, newest first, as the nearest node knows.",
+            description = "Lists the posts that a user likes, newest first, from the nearest node.",
             footer = {
                 "",
-                "With -q only the posts, one a line; with --all --json an object for each page.",
+                "-q prints only the posts, one per line. --all --json prints one object per page.",
                 "",
                 "Examples:",
                 "  likewise likes --user u1",

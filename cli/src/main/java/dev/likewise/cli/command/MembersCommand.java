@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
 /** {@code likewise members}. */
 @Command(
         name = "members",
-        description =
-                "All replicas that are or were members of the cluster, as a node has heard of them. A node that starts"
-                        + " over is a new replica, and the one before is retired. One that is away is still waited for.",
+        description = "Lists the present and former members of the cluster that a node knows. A node that starts"
+                + " over becomes a new replica and retires the old one. The cluster still waits for a member"
+                + " that is away.",
         footer = {"", "Examples:", "  likewise members", "  likewise members --json --admin http://127.0.0.1:7081"})
 public final class MembersCommand extends ClientCommand {
     public MembersCommand(Shell shell) {

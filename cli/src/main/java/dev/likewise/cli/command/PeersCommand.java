@@ -16,9 +16,8 @@ import picocli.CommandLine.Command;
 /** {@code likewise peers}. */
 @Command(
         name = "peers",
-        description =
-                "A node's links: which are up, how far each peer is behind this node, in records and in seconds, how"
-                        + " far away it is, how far its clock is off, and what was sent since the link is up.",
+        description = "Shows a node's links: state, the peer's lag in records and seconds, round trip, clock"
+                + " offset, and bytes since the link came up.",
         footer = {"", "Examples:", "  likewise peers", "  likewise peers --json --admin http://127.0.0.1:7081"})
 public final class PeersCommand extends ClientCommand {
     private static final double MICROS_PER_MILLI = 1000;

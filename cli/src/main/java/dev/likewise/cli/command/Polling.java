@@ -25,8 +25,8 @@ final class Polling {
     /**
      * The first good answer, or the last one before the time was over. Asks at least once.
      *
-     * <p>A node that answered the first time may be away later, and this waits for it. If the first question fails, the URL is
-     * probably wrong, and this throws at once.
+     * <p>A node that answered the first time may be away later, and this waits for it. If the first question fails, the
+     * URL is probably wrong, and this throws at once.
      */
     <T> T until(Predicate<T> good, Supplier<T> question) {
         Duration pause = FIRST_PAUSE;
@@ -60,9 +60,9 @@ final class Polling {
         return Duration.ofNanos(time.nanos() - start);
     }
 
-    /** Looking again and again, for commands that show something that moves. */
+    /** The options of commands that can watch something change. */
     static final class WatchOptions {
-        @Option(names = "--watch", description = "Go on, and show it whenever it changes, until Ctrl-C.")
+        @Option(names = "--watch", description = "Show each change until Ctrl-C.")
         boolean watch;
 
         @Option(
@@ -72,15 +72,14 @@ final class Polling {
                 description = "How often to look with --watch (default: 1s).")
         Duration every;
 
-        @Option(names = "--for", paramLabel = "TIME", description = "Stop watching after so long.")
+        @Option(names = "--for", paramLabel = "TIME", description = "Stop watching after this time.")
         Duration atMost;
 
-        /** Whether to look more than once. */
         boolean isOn() {
             return watch;
         }
 
-        /** Looks again after each pause, for as long as was asked for; not at all without {@code --watch}. */
+        /** With {@code --watch}, runs {@code look} after each pause until the time is over. */
         void again(Time time, Runnable look) {
             long start = time.nanos();
             while (watch && !isOver(time, start)) {

@@ -20,11 +20,10 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise retire}. */
 @Command(
         name = "retire",
-        description =
-                "Takes a replica out of the cluster, for good: its disk is lost, or will never be used again. What it"
-                        + " has counted is then what the likes that reached others say; taps that only its disk had are not in it."
-                        + " Purging and trimming do not wait for it any more. It cannot be undone. Exit code 0 when a second member"
-                        + " knows it, 1 if only the asked node does so far.",
+        description = "Removes a replica from the cluster because its disk is lost or will never be used again."
+                + " This cannot be undone. Likes that reached other nodes still count; taps that only its disk"
+                + " had do not. Purging and trimming stop waiting for it. Exit code 0 if a second member knows"
+                + " of it, 1 if only the called node does.",
         footer = {
             "",
             "Examples:",

@@ -31,13 +31,12 @@ import picocli.CommandLine.Command;
 /** {@code likewise status}. */
 @Command(
         name = "status",
-        description =
-                "A node in one screen: who it is, whether it is ready or why not, how fresh its counts are, its links"
-                        + " and how far they lag, and what audits have found. With several --admin a line a node. Exit"
-                        + " code 0 if all are ready, else 1; 3 if none is reached.",
+        description = "Shows a node on one screen: readiness, age of counts, links and audit results. With"
+                + " several --admin it shows one line per node. Exit code 0 if all are ready, else 1; 3 if"
+                + " none is reached.",
         footer = {
             "",
-            "How long commits and syncs take, disk and live sockets are shown of nodes that serve /metrics.",
+            "Commit and sync times, disk space and live sockets appear if the node serves /metrics.",
             "",
             "Examples:",
             "  likewise status",
@@ -53,10 +52,10 @@ public final class StatusCommand extends ClientCommand {
     private static final String SOCKETS = "likewise_live_sockets";
 
     /**
-     * What one node says.
+     * The answers of one node.
      *
      * @param away members that the node waits for without a link to them
-     * @param metrics empty if the node has none, or nobody needs them
+     * @param metrics empty if the node has none, or the output does not show them
      */
     private record Seen(
             Answer<NodeStatus> answer,
@@ -82,8 +81,8 @@ public final class StatusCommand extends ClientCommand {
         }
 
         /**
-         * The members that hold back the counts. News of other members arrives through a third node. A node never lists its own
-         * region as behind.
+         * The members that hold back the counts. News of other members arrives through a third node. A node never lists
+         * its own region as behind.
          */
         List<String> waitedFor() {
             return away.stream()
@@ -199,8 +198,7 @@ public final class StatusCommand extends ClientCommand {
                 Text.grouped(status.unsentRecords()) + " unsent"
                         + (status.pendingShards() == 0
                                 ? ""
-                                : ", " + Text.count(status.pendingShards(), "shard")
-                                        + " busy with what was left to do"));
+                                : ", " + Text.count(status.pendingShards(), "shard") + " with pending work"));
         table.row(
                 "tombstones",
                 Text.grouped(status.tombstones().live()) + " live, "

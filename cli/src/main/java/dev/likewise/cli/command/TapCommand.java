@@ -27,7 +27,7 @@ public abstract class TapCommand extends ClientCommand {
     /** {@code likewise like}. */
     @Command(
             name = "like",
-            description = "Likes a post on a user's behalf. Liking it again changes nothing.",
+            description = "Likes a post as a user. Liking it again changes nothing.",
             footer = {
                 "",
                 "Examples:",
@@ -44,10 +44,10 @@ public abstract class TapCommand extends ClientCommand {
     /** {@code likewise unlike}. */
     @Command(
             name = "unlike",
-            description = "Takes a user's like of a post back. Where there is none, nothing changes.",
+            description = "Removes a user's like from a post. If there is none, nothing changes.",
             footer = {"", "Examples:", "  likewise unlike p1 --user u1", "  likewise unlike p1 --user u1 --strict"})
     public static final class Unlike extends TapCommand {
-        @Option(names = "--strict", description = "Be refused (exit code 4) where the user does not like the post.")
+        @Option(names = "--strict", description = "Fail with exit code 4 if the user does not like the post.")
         boolean strict;
 
         public Unlike(Shell shell) {

@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 /** {@code likewise top}. */
 @Command(
         name = "top",
-        description =
-                "The posts that get the most taps at a node, over its last seconds. Taps of other regions are not in it.",
+        description = "Shows the posts with the most taps on a node in the last seconds, without taps from other"
+                + " regions.",
         footer = {
             "",
-            "With --watch --json an object whenever something has changed.",
+            "--watch --json prints one object for each change.",
             "",
             "Examples:",
             "  likewise top",

@@ -28,9 +28,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise vector}. */
 @Command(
         name = "vector",
-        description =
-                "The PN vector of a post: what each replica of each region has counted. With several --url a block"
-                        + " for each, and whether they agree.",
+        description = "Shows the PN vector of a post: what each replica has counted. With several --url it shows"
+                + " each node's vector and whether they agree.",
         footer = {
             "",
             "Examples:",

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 /** {@code likewise wait}. */
 @Command(
         name = "wait",
-        description = "Waits until all shards of all given nodes have equal digests. Exit code 0 when they have, 1 when"
-                + " they still have not after --timeout (default: 30s), with what differs.",
+        description = "Waits until all given nodes have equal digests for all shards. Exit code 0 if they do."
+                + " After --timeout (default: 30s) it shows the differences and exits with 1.",
         footer = {
             "",
             "Examples:",

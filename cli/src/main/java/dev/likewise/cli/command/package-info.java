@@ -1,2 +1,5 @@
-/** One thin class a command: options in, calls to {@code client}, {@code output} out. */
+/**
+ * The commands that call nodes: they read options, call {@code client} and print the result. {@code BaseCommand} is the
+ * base of all commands.
+ */
 package dev.likewise.cli.command;

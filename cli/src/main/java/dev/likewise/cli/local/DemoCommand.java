@@ -28,9 +28,9 @@ import picocli.CommandLine.Command;
 /** {@code likewise demo}. */
 @Command(
         name = "demo",
-        description =
-                "Twenty seconds: three regions in this process, a cut, double taps on both sides, a heal, and a verdict"
-                        + " by a ledger of what was acknowledged. Exit code 0 if all regions are right, else 1.",
+        description = "Runs three regions in this process for twenty seconds: a network cut, double taps on both"
+                + " sides, and a heal. Checks the counts against the acknowledged taps. Exit code 0 if all"
+                + " regions are right, else 1.",
         footer = {"", "Examples:", "  likewise demo", "  likewise demo --json"})
 public final class DemoCommand extends BaseCommand {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
@@ -62,7 +62,7 @@ public final class DemoCommand extends BaseCommand {
         }
     }
 
-    /** What happens in the demo, act by act, through the same ports that anybody would use. */
+    /** The four acts of the demo. They use the nodes' HTTP ports, as any client does. */
     private static final class DemoPlay implements AutoCloseable {
         static final String POST = "sunrise";
 
@@ -79,8 +79,8 @@ public final class DemoCommand extends BaseCommand {
         private final DemoHistory history = new DemoHistory();
 
         /**
-         * @param nodes three; the second is cut off
-         * @param start when the demo began, by the time given
+         * @param nodes three nodes; the demo cuts off the second
+         * @param start when the demo began, in {@link Time#nanos}
          */
         DemoPlay(List<LocalNode> nodes, Output output, Time time, long start) {
             this.nodes = nodes;
@@ -158,7 +158,7 @@ public final class DemoCommand extends BaseCommand {
             }
         }
 
-        /** Waits until all regions show what the ledger says; gives up after a while, and the verdict will tell. */
+        /** Waits until all regions show the expected count. After a timeout the verdict reports the difference. */
         private Duration awaitAgreement() {
             long start = time.nanos();
             long expected = history.likers().size();
@@ -223,10 +223,10 @@ public final class DemoCommand extends BaseCommand {
     }
 
     /**
-     * The demo's own book of acknowledged taps on one post, from which its verdict comes; no count of any node goes in.
+     * The acknowledged taps on one post. The expected count comes from here, never from a node's count.
      *
-     * <p>Beside it, what a plain PN counter would say: one that counts each tap where it is taken, if it changes what is known
-     * there, and never looks back.
+     * <p>For comparison it also keeps a plain PN counter. That counter adds each tap that changed the like on its node,
+     * and never corrects it.
      */
     static final class DemoHistory {
         /** A user's last tap. Versions are ordered as texts. */
@@ -251,7 +251,7 @@ public final class DemoCommand extends BaseCommand {
             return taps;
         }
 
-        /** What a plain PN counter would say in every region once all have heard of all. */
+        /** The count of a plain PN counter after all regions have converged. */
         long plain() {
             return plain;
         }
@@ -260,7 +260,7 @@ public final class DemoCommand extends BaseCommand {
             return lastByUser.keySet();
         }
 
-        /** Who likes the post, by each user's last tap. */
+        /** The users whose last tap is a like. */
         Set<String> likers() {
             Set<String> likers = new TreeSet<>();
             lastByUser.forEach((user, last) -> {
@@ -273,14 +273,14 @@ public final class DemoCommand extends BaseCommand {
     }
 
     /**
-     * How the demo came out.
+     * The result of the demo.
      *
-     * @param counts what each region shows in the end
-     * @param wrongMembers in how many people each region is wrong, in the same order
-     * @param expected what the ledger says
-     * @param plain what a plain PN counter would say
-     * @param taps acknowledged
-     * @param healTime from the heal until all regions showed the same
+     * @param counts the final count of each region
+     * @param wrongMembers for each region, the number of users whose like is wrong there
+     * @param expected the count that follows from the history
+     * @param plain the count of a plain PN counter
+     * @param taps the number of acknowledged taps
+     * @param healTime from the heal until all regions agreed
      */
     record DemoVerdict(
             Map<String, Long> counts,
@@ -324,7 +324,7 @@ public final class DemoCommand extends BaseCommand {
                             ? "right: every region counts exactly the people who like it, " + Text.seconds(healTime)
                                     + " after the heal"
                             : "wrong: a region's count or " + Text.count(wrong, "member")
-                                    + " is not what the ledger says");
+                                    + " does not match the acknowledged taps");
         }
 
         private String off(long count) {

@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "dev",
         description = {
-            "Several regions in one process, one node each, with real sockets and real disks, until Ctrl-C.",
-            "Says where they are, three lines to copy, and 'ready' when all take requests.",
+            "Runs several regions in one process, one node each, with real sockets and disks, until Ctrl-C.",
+            "Prints their addresses, three commands to try, and 'ready' when all take requests.",
             "The first region's HTTP address has a page that shows all of them."
         },
         footer = {
@@ -45,12 +45,12 @@ import picocli.CommandLine.Option;
 public final class DevCommand extends BaseCommand {
     private static final int REGIONS_MAX = 16;
 
-    /** Milliseconds one way, half of the usual round trips between data centres on these continents. */
+    /** Half of the usual round trip between data centres on these continents. */
     private static final Map<String, Long> ONE_WAY_MILLIS = Map.of("eu us", 40L, "ap us", 75L, "ap eu", 110L);
 
     private static final long ONE_WAY_DEFAULT_MILLIS = 60;
 
-    /** A node's name is its region's and two characters more, of 32. */
+    /** A node's name has at most 32 characters: the region and {@code -1}. */
     private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,30}");
     /** The made-up likes go on during the cut, so there is something to watch. */
     private static final String POST = "dev-sunrise";
@@ -63,7 +63,7 @@ public final class DevCommand extends BaseCommand {
             description = "The regions (default: us,eu,ap).")
     List<String> regions;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Nodes a region; only 1 for now.")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Nodes per region; only 1 for now.")
     int nodesPerRegion;
 
     @Option(
@@ -89,13 +89,13 @@ public final class DevCommand extends BaseCommand {
 
     @Option(
             names = "--insecure",
-            description = "Serve clients elsewhere than on loopback, although anyone may then come.")
+            description = "Allow a --bind other than loopback, although clients are not authenticated.")
     boolean insecure;
 
-    @Option(names = "--wan", description = "Delays on the links as between real regions.")
+    @Option(names = "--wan", description = "Delay the links as between real regions.")
     boolean wideArea;
 
-    @Option(names = "--quiet-start", description = "No made-up likes on posts named dev-….")
+    @Option(names = "--quiet-start", description = "Send no made-up likes to the posts named dev-….")
     boolean quietStart;
 
     public DevCommand(Shell shell) {
@@ -141,11 +141,11 @@ public final class DevCommand extends BaseCommand {
         output.line("ready");
     }
 
-    /** Like it, cut it, watch it: a new like, the last region alone for half a minute, and how it catches up. */
+    /** Three commands to try: like a post, cut off the last region for 30 seconds, and watch it catch up. */
     private static List<String> linesToCopy(List<LocalNode> nodes) {
         String program = Shell.program();
         LocalNode last = nodes.get(nodes.size() - 1);
-        // From all the others: what is cut from one only is relayed.
+        // Cut all its links, because a third node would relay the records.
         String cut = nodes.stream()
                 .filter(node -> !node.equals(last))
                 .map(node -> program + " link " + node.region() + " --cut --for 30s --admin " + last.admin())
@@ -209,12 +209,12 @@ public final class DevCommand extends BaseCommand {
         return ONE_WAY_MILLIS.getOrDefault(pair, ONE_WAY_DEFAULT_MILLIS);
     }
 
-    /** On what goes out, since both sides of a link have one. */
+    /** Delays only outgoing frames, because both ends of a link get this fault. */
     private static LinkFault delay(long millis) {
         return new LinkFault(LinkFault.Direction.OUT, false, millis, millis / 10, 0, 0, 0);
     }
 
-    /** A few made-up likes a second, so that there is something to see. */
+    /** Sends a few made-up taps per second, so that there is something to see. */
     private static final class Trickle implements AutoCloseable {
         private static final List<String> POSTS = List.of("dev-sunrise", "dev-cats", "dev-release", "dev-lunch");
         private static final int USERS = 500;
@@ -240,7 +240,7 @@ public final class DevCommand extends BaseCommand {
                 try {
                     tap();
                 } catch (Unreachable | Refused e) {
-                    // the nodes are stopping, or busy with something that matters more
+                    // The nodes are stopping or busy. A made-up tap may be lost.
                 }
                 time.pause(Duration.ofMillis(random.nextInt(1, PAUSE_MILLIS_MAX)));
             }

@@ -23,14 +23,13 @@ import picocli.CommandLine.Option;
 /** {@code likewise doctor}. */
 @Command(
         name = "doctor",
-        description =
-                "Looks at what a node needs on this machine: Java, ports, how many files may be open, the clock, the"
-                        + " disk and how fast it syncs, with --data a node's data directory, and with --admin what a node that runs"
-                        + " warns of. Says what to do where something is wrong. Exit code 0 if nothing is, else 1.",
+        description = "Checks whether this machine can run a node: Java, ports, open files, clock and disk."
+                + " --data also checks a data directory, and --admin shows a running node's warnings. Suggests"
+                + " remedies. Exit code 0 if nothing is wrong, else 1.",
         footer = {
             "",
-            "It changes nothing; to time syncs it writes a small file and removes it. Without --data that is in the",
-            "directory for temporary files, where dev and demo keep theirs.",
+            "It changes nothing. To time syncs it writes and removes a small file. Without --data it uses the",
+            "temporary directory, where dev and demo keep their data.",
             "",
             "Examples:",
             "  likewise doctor",
@@ -41,7 +40,7 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand extends ClientCommand {
     private static final int PORT_MAX = 65_535;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "A node's data directory, or where one is to be.")
+    @Option(names = "--data", paramLabel = "DIR", description = "A node's data directory; it need not exist yet.")
     Path data;
 
     @Option(
@@ -49,7 +48,7 @@ public final class DoctorCommand extends ClientCommand {
             paramLabel = "PORT",
             split = ",",
             defaultValue = "8080,7080,9080",
-            description = "The ports to look at, with commas (default: ${DEFAULT-VALUE}).")
+            description = "The ports to check, separated by commas (default: ${DEFAULT-VALUE}).")
     List<Integer> ports = new ArrayList<>();
 
     public DoctorCommand(Shell shell) {
@@ -92,7 +91,7 @@ public final class DoctorCommand extends ClientCommand {
         return findings;
     }
 
-    /** What a node that runs says an operator has to see to. */
+    /** The warnings of a running node. */
     private static List<Finding> warnings(AdminClient node) {
         String check = "node " + node.url().getAuthority();
         try {
@@ -131,19 +130,15 @@ public final class DoctorCommand extends ClientCommand {
     }
 
     /**
-     * What one look has shown.
+     * The result of one check.
      *
-     * @param check what was looked at
-     * @param level how bad it is
-     * @param found what is there
-     * @param remedy what to do; empty where nothing has to be done
+     * @param check the name of the check
+     * @param remedy what to do; may be empty
      */
     record Finding(String check, Level level, String found, String remedy) {
-        /** How bad a finding is. */
         enum Level {
-            /** As it should be. */
             OK,
-            /** Worth knowing; nothing fails for it. */
+            /** Worth knowing, but a node will work. */
             NOTE,
             /** Something will not work. */
             WRONG
@@ -162,7 +157,7 @@ public final class DoctorCommand extends ClientCommand {
         }
     }
 
-    /** What {@code likewise doctor} says of a data directory. Changes nothing there. */
+    /** Checks a data directory without changing it. */
     private static final class DataCheck {
         private static final String CHECK = "data";
 
@@ -189,7 +184,7 @@ public final class DoctorCommand extends ClientCommand {
                         CHECK,
                         directory + " cannot be read ("
                                 + inspection.unreadable().get() + ")",
-                        "see to its owner and the disk");
+                        "check its owner and the disk");
             }
             return inspection.others().isEmpty()
                     ? Finding.ok(CHECK, directory + " is empty: start a node there with --found or --peer")
@@ -206,9 +201,9 @@ public final class DoctorCommand extends ClientCommand {
                 findings.add(Finding.note(
                         "lock",
                         "in use by " + (process > 0 ? "process " + process : "another process"),
-                        "stop that one before you start a node there; if it is the node, all is well"));
+                        "if that is not your node, stop it before you start the node"));
             } else {
-                findings.add(Finding.ok("lock", "nobody has the store open"));
+                findings.add(Finding.ok("lock", "no process has the store open"));
             }
             if (inspection.store().isPresent()) {
                 DataInspection.Store store = inspection.store().get();
@@ -232,27 +227,24 @@ public final class DoctorCommand extends ClientCommand {
                 case JOINING ->
                     Finding.note(
                             "joining",
-                            "the node has not yet what its cluster has",
+                            "the node does not have its cluster's data yet",
                             "run it, with a peer that is reachable");
                 case STARTING_OVER ->
-                    Finding.note(
-                            "starting-over",
-                            "the next start goes on as another replica",
-                            "start the node: it sees to it");
+                    Finding.note("starting-over", "the next start goes on as another replica", "start the node");
                 case RESTORING ->
                     Finding.wrong(
                             "restoring",
-                            "a restore has not come to its end, and no node starts here",
+                            "a restore is unfinished, so no node starts here",
                             "run 'likewise restore' again");
                 case UNSENT ->
                     Finding.note(
                             "unsent",
-                            "taps of an earlier life are still to be taken again",
-                            "run the node until it has");
+                            "taps of an earlier replica are not recovered yet",
+                            "run the node to recover them");
                 case SET_ASIDE ->
                     Finding.note(
                             "set-aside",
-                            "stores of earlier lives are kept and take room",
+                            "stores of earlier replicas use disk space",
                             "see 'likewise salvage --data " + directory + "'");
                 case STORE_UNFINISHED ->
                     Finding.note(

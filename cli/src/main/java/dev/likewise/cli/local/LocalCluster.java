@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One node a region, all in this process, with real sockets and real disks. Closed once, by whoever is first. */
+/** One node for each region, all in this process, with real sockets and disks. Any thread may close it. */
 final class LocalCluster implements AutoCloseable {
     private static final Duration MEETING_TIME = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -34,10 +34,10 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the nodes, each with those before as peers, and waits until they take taps and know each other.
+     * Starts the nodes, each with the earlier ones as peers. Waits until all are ready and connected.
      *
-     * @param bind where clients are served; operators and peers are served on loopback only
-     * @throws Failure if one cannot start; {@link #close} then stops the others
+     * @param bind the host for clients; admin and gossip ports always use loopback
+     * @throws Failure if a node cannot start; {@link #close} then stops the others
      */
     void start(List<String> regions, String bind, boolean insecure, Ports ports, Time time) {
         for (int k = 0; k < regions.size(); k++) {
@@ -61,13 +61,12 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** @param console what the node serves beside itself, for the console */
     private static Node startOrSayWhy(NodeConfig config, Optional<LocalRegions> console) {
         try {
             return NodeCommand.start(config, console);
         } catch (Failure e) {
             if (e.getCause() instanceof StartException why && why.isAddressInUse()) {
-                // Not the node's own advice: here addresses follow from one number.
+                // Replace the node's advice: here all addresses follow from --port.
                 String what = e.getMessage().replaceFirst(" \\(expected: .*", "");
                 throw Failure.usage(
                         what + ": is another dev or node running? Choose another --port (HTTP has PORT and up, admin"
@@ -86,7 +85,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("found", "true")
                     .with("chaos", "true")
                     .with("insecure", "" + insecure)
-                    // Whoever builds a page serves it from another port.
+                    // A page under development is served from another port.
                     .with("cors-origins", "localhost")
                     .with("http", bind + ":" + ports.http(k))
                     .with("admin", "127.0.0.1:" + ports.admin(k))
@@ -170,16 +169,14 @@ final class LocalCluster implements AutoCloseable {
     record LocalNode(String region, String name, Node node, String http, String admin, String gossip) {}
 
     /**
-     * Where the nodes of one process listen: node k has HTTP {@code base + k}, admin {@code base − 1000 + k} and gossip
-     * {@code base + 1000 + k}; free ports where the base is 0.
-     *
-     * @param base of HTTP
+     * The ports of the nodes. Node k has HTTP {@code base + k}, admin {@code base − 1000 + k} and gossip {@code base +
+     * 1000 + k}. A base of 0 means free ports.
      */
     record Ports(int base) {
         private static final int APART = 1000;
         private static final int PORT_MAX = 65_535;
 
-        /** @throws Failure if a port of one of so many nodes would be out of range */
+        /** @throws Failure if a port of any node would be out of range */
         static Ports of(int base, int nodes) {
             int least = APART + 1;
             int most = PORT_MAX - APART - nodes + 1;

@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of this process while nodes run in it. What {@code logback.xml} says of levels and places holds; this changes how
- * lines on the console look, and leaves out what repeats. Opened before there are nodes, by one at a time.
+ * Logging while nodes run in this process. {@code logback.xml} sets levels and appenders. This class sets the console's
+ * format and drops repeated lines. Open one instance at a time, before the first node starts.
  */
 final class Logs implements AutoCloseable {
-    /** How long lines of a kind are counted together. */
+    /** The window in which repeated lines are counted. */
     private static final Duration WINDOW = Duration.ofSeconds(10);
 
     private static final String LEVEL_PROPERTY = "likewise.log";
@@ -48,7 +48,7 @@ final class Logs implements AutoCloseable {
         windows = filter.map(this::endWindows);
     }
 
-    /** As a node's settings have it. */
+    /** Logs as a node's settings say. */
     static Logs of(NodeConfig config) {
         Logs logs = new Logs(config.settings().log().repeatsMax());
         if (config.settings().log().format().equals("json")) {
@@ -57,10 +57,7 @@ final class Logs implements AutoCloseable {
         return logs;
     }
 
-    /**
-     * For nodes that are not the point of the command: only errors, or all with {@code -v}; as text, and no more of a kind
-     * than a node's default.
-     */
+    /** For {@code dev} and {@code demo}: text, and only errors unless {@code verbose}. */
     static Logs inBackground(boolean verbose) {
         if (System.getProperty(LEVEL_PROPERTY) == null) {
             System.setProperty(LEVEL_PROPERTY, verbose ? "INFO" : "ERROR");
@@ -79,18 +76,18 @@ final class Logs implements AutoCloseable {
         });
     }
 
-    /** On a daemon thread of logback's. */
+    /** Ends each window on a daemon thread of logback. */
     private Future<?> endWindows(RepeatFilter repeats) {
         return context.getScheduledExecutorService()
                 .scheduleAtFixedRate(repeats::endWindow, WINDOW.toMillis(), WINDOW.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Says now what has been left out, as when the process is about to end. */
+    /** Logs how many lines were dropped so far. Call it before the process ends. */
     void report() {
         filter.ifPresent(RepeatFilter::endWindow);
     }
 
-    /** Says what has been left out; then all is as it was before. */
+    /** Reports the dropped lines and restores the earlier configuration. */
     @Override
     public void close() {
         windows.ifPresent(timer -> timer.cancel(false));
@@ -100,12 +97,11 @@ final class Logs implements AutoCloseable {
     }
 
     /**
-     * One JSON object a line: {@code time} (RFC 3339, milliseconds, UTC), {@code level}, {@code logger}, {@code message}, {@code
-     * region}, {@code node}, and {@code error}, a stack trace, where there is one. Safe for all threads.
+     * Writes one JSON object per line: {@code time} (RFC 3339, milliseconds, UTC), {@code level}, {@code logger},
+     * {@code message}, {@code region}, {@code node}, and a stack trace as {@code error}. Safe for all threads.
      *
-     * <p>Jackson escapes. Logback has a {@code JsonEncoder} of its own, but its members have fixed names: time is a number, a
-     * stack trace a tree of frames, which no search over logs reads, and there is no place for region and node but among the
-     * context's properties.
+     * <p>Logback's own {@code JsonEncoder} has a fixed format. Its time is a number, its stack trace is a tree that log
+     * searches cannot read, and region and node cannot be top-level members.
      */
     static final class JsonEncoder extends EncoderBase<ILoggingEvent> {
         private static final DateTimeFormatter TIME =

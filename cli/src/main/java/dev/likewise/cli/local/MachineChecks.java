@@ -37,13 +37,13 @@ final class MachineChecks {
 
     private static final String JAVA = "java";
     private static final int JAVA_VERSION_MIN = 17;
-    /** Those that the libraries bring native code for. */
+    /** The processors for which the libraries have native code. */
     private static final Set<String> PROCESSORS = Set.of("amd64", "x86_64", "aarch64");
 
     private static final String OPEN_FILES = "open files";
-    /** What a node keeps open with its defaults: {@code open-files} 4,096 and {@code connections-max} 16,384. */
+    /** The defaults of {@code open-files} and {@code connections-max}. */
     private static final long FILES_WANTED = 4096 + 16384;
-    /** With less, table files alone may take all there are. */
+    /** Below this limit, the store's files alone may use all descriptors. */
     private static final long FILES_NEEDED = 4096 + 1024;
 
     private static final String GOSSIP = "the gossip port of a Likewise node";
@@ -51,20 +51,20 @@ final class MachineChecks {
 
     private static final String CLOCK = "clock";
     private static final Duration CLOCK_TIMEOUT = Duration.ofSeconds(5);
-    /** A node's Date is cut to seconds. */
+    /** The {@code Date} header has whole seconds. */
     private static final long DATE_PRECISION_MILLIS = 1000;
-    /** What one more than the cut makes suspicious: {@code max-clock-drift}. */
+    /** The default of {@code max-clock-drift}. */
     private static final long DRIFT_MILLIS = 500;
-    /** Outside these nodes take no taps. */
+    /** Nodes take no taps outside this range. */
     private static final Instant EARLIEST = Instant.parse("2020-01-01T00:00:00Z");
 
     private static final Instant LATEST = Instant.parse("2100-01-01T00:00:00Z");
-    /** There once systemd-timesyncd has set the clock. */
+    /** Exists after systemd-timesyncd has set the clock. */
     private static final Path TIMESYNC = Path.of("/run/systemd/timesync/synchronized");
 
-    private static final String CLOCK_REMEDY = "have the clock set by the network: chrony, systemd-timesyncd or ntpd";
+    private static final String CLOCK_REMEDY = "synchronise the clock: chrony, systemd-timesyncd or ntpd";
 
-    /** Less than this, and a store cannot even be opened again: its memtables, and room to compact. */
+    /** A store needs this many free bytes to open again: for its memtables and for compaction. */
     private static final long FREE_NEEDED = 1L << 30;
 
     private static final double FREE_PART_WANTED = 0.1;
@@ -72,14 +72,14 @@ final class MachineChecks {
     private static final int SYNCS = 21;
     private static final int TRIAL_BYTES = 4096;
     private static final double NANOS_PER_MILLI = 1e6;
-    /** A tap waits for one or two of these. */
+    /** A tap waits for one or two syncs. */
     private static final double SLOW_SYNC_MILLIS = 25;
-    /** A sync that takes no longer than this cannot have reached any medium. */
+    /** A faster sync cannot have reached a disk. */
     private static final double IMPOSSIBLE_SYNC_MILLIS = 0.005;
 
     private MachineChecks() {}
 
-    /** Of the Java that runs this. */
+    /** Checks the running JVM. */
     static Finding java() {
         return java(
                 Runtime.version().feature(),
@@ -109,7 +109,7 @@ final class MachineChecks {
                                 + String.join(", ", PROCESSORS.stream().sorted().toList()));
     }
 
-    /** Of this process, which has raised its own limit as far as it may, as a node does. */
+    /** Checks this process. Like a node, it has already raised its limit as far as it may. */
     static Finding openFiles() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? openFiles(system.getMaxFileDescriptorCount())
@@ -131,7 +131,7 @@ final class MachineChecks {
                 : Finding.ok(OPEN_FILES, found);
     }
 
-    /** @param port from 1 to 65535 */
+    /** Checks that a loopback port, 1 to 65535, is free or belongs to a node. */
     static Finding port(int port) {
         String check = "port " + port;
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -153,7 +153,7 @@ final class MachineChecks {
                         "stop what has it ('ss -ltnp' shows what), or give the node another port"));
     }
 
-    /** The node that answers there; each of its ports says that it is one, the gossip port in words. */
+    /** Describes the node on a port. HTTP ports name it in headers; the gossip port answers with a fixed text. */
     private static Optional<String> nodeAt(int port) {
         URI url = URI.create("http://127.0.0.1:" + port);
         try (HttpPool pool = new HttpPool(url)) {
@@ -169,12 +169,11 @@ final class MachineChecks {
         }
     }
 
-    /** By itself: whether it can be right at all, and whether the system says that it is kept right. */
+    /** Checks that the time is plausible and synchronised. Clocks decide the order of taps. */
     static Finding clock(Clock clock) {
         return clock(clock.instant(), Files.exists(TIMESYNC));
     }
 
-    /** @param synchronised whether the system says so */
     static Finding clock(Instant now, boolean synchronised) {
         if (now.isBefore(EARLIEST) || now.isAfter(LATEST)) {
             return Finding.wrong(CLOCK, "it is " + now + ", and nodes take no taps then", CLOCK_REMEDY);
@@ -183,11 +182,11 @@ final class MachineChecks {
                 ? Finding.ok(CLOCK, "set by the network")
                 : Finding.note(
                         CLOCK,
-                        "it cannot be told here whether the network sets it",
-                        "give a node on another machine with --url, and it is held against that one's");
+                        "cannot tell whether it is synchronised",
+                        "compare it with a node on another machine: give --url");
     }
 
-    /** Against the clock of the node at a URL. */
+    /** Compares the local clock with the clock of a node. */
     static Finding clockAgainst(URI url, Trust trust, Clock clock) {
         String check = CLOCK + " of " + url.getAuthority();
         try (HttpPool pool = new HttpPool(url, trust)) {
@@ -202,9 +201,9 @@ final class MachineChecks {
     }
 
     /**
-     * @param before when the node was asked, by the clock here
-     * @param after when it had answered
-     * @param date what the node says, as HTTP has it
+     * @param before local time of the request
+     * @param after local time of the answer
+     * @param date the answer's {@code Date} header
      */
     static Finding clockOffset(String check, Instant before, Instant after, String date) {
         Instant there;
@@ -212,9 +211,9 @@ final class MachineChecks {
             there = ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
                     .toInstant();
         } catch (DateTimeException e) {
-            return Finding.wrong(check, "it does not say what time it is there", "check --url");
+            return Finding.wrong(check, "the answer has no valid Date header", "check --url");
         }
-        // The node looked at its clock in between, and cut what it saw: the offset is somewhere from least to most.
+        // The node read its clock between the two times and rounded it down, so the offset is a range.
         long least = Duration.between(after, there).toMillis();
         long most = Duration.between(before, there).toMillis() + DATE_PRECISION_MILLIS;
         if (least <= 0 && most >= 0) {
@@ -228,7 +227,11 @@ final class MachineChecks {
                 : Finding.note(check, found, CLOCK_REMEDY);
     }
 
-    /** @param directory need not be there: then of what it would be made in */
+    /**
+     * Checks write access, free space and the time of a sync, with a small temporary file.
+     *
+     * @param directory if it does not exist, its nearest existing parent is checked
+     */
     static List<Finding> disk(Path directory) {
         Path there = existing(directory.toAbsolutePath().normalize());
         String where =
@@ -240,7 +243,7 @@ final class MachineChecks {
             return List.of(Finding.wrong(
                     "disk",
                     there + " cannot be written to",
-                    "make it this user's ('chown'), or see whether the disk is mounted read-only"));
+                    "change its owner ('chown'), or check whether the disk is mounted read-only"));
         }
         try {
             return List.of(
@@ -253,7 +256,7 @@ final class MachineChecks {
             return List.of(Finding.wrong(
                     "disk",
                     there + " cannot be written to (" + Failure.fileReason(e) + ")",
-                    "see to the disk, then ask again"));
+                    "check the disk, then try again"));
         }
     }
 
@@ -265,7 +268,7 @@ final class MachineChecks {
         return at;
     }
 
-    /** @param where as a suffix, where it is not the directory itself */
+    /** @param where a suffix that names the checked parent; else empty */
     static Finding room(long free, long all, String where) {
         long percent = all == 0 ? 0 : free * PERCENT / all;
         String found = Text.bytes(free) + " free of " + Text.bytes(all) + " (" + percent + " %)" + where;
@@ -285,7 +288,7 @@ final class MachineChecks {
                     "sync", found, "nothing reaches a disk in that time: after a power cut data may be missing");
         }
         return millis > SLOW_SYNC_MILLIS
-                ? Finding.note("sync", found, "each tap waits for one or two: use a faster disk, or one of its own")
+                ? Finding.note("sync", found, "each tap waits for one or two syncs: use a faster or a dedicated disk")
                 : Finding.ok("sync", found);
     }
 

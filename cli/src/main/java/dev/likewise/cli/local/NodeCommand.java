@@ -42,8 +42,8 @@ import picocli.CommandLine.Unmatched;
             "  --found          with an empty directory: be one of the cluster's first nodes",
             "  --config FILE    a properties file with settings",
             "",
-            "All settings stand in docs/configuration.md. They can also be given in the environment, as LIKEWISE_NAME, or"
-                    + " in the file; the command line wins over the environment, the environment over the file."
+            "docs/configuration.md lists all settings. A setting comes from the command line, else from"
+                    + " the environment (LIKEWISE_NAME), else from the file."
         },
         footer = {
             "",
@@ -57,7 +57,7 @@ public final class NodeCommand extends BaseCommand {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    @Option(names = "--print-config", description = "Show the settings that hold, secrets masked, and stop.")
+    @Option(names = "--print-config", description = "Print the effective settings, with secrets masked, and exit.")
     boolean printConfig;
 
     @Unmatched
@@ -86,7 +86,7 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    /** Client commands read a URL where nodes read an address to listen on; a URL is not meant for this node. */
+    /** {@code LIKEWISE_ADMIN} is a URL for client commands, but an address for nodes. A node ignores a URL. */
     private Map<String, String> environment() {
         Map<String, String> environment = new LinkedHashMap<>(shell.environment());
         if (environment.getOrDefault(ADMIN_VARIABLE, "").contains("://")) {
@@ -103,7 +103,7 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    /** A line of a properties file; what has no value is left to the reader. */
+    /** A line of a properties file. A setting without a value becomes a comment. */
     private static String property(String name, String value) {
         return value.isEmpty() ? "# " + name + "=" : name + "=" + value.replace("\\", "\\\\");
     }
@@ -130,7 +130,8 @@ public final class NodeCommand extends BaseCommand {
     }
 
     /**
-     * The values by name, in their order; none where a name stands alone.
+     * Parses {@code --name value}, {@code --name=value} and {@code --name} into values by name. A name alone has no
+     * values, which means true.
      *
      * @throws Failure if a word belongs to no name
      */
@@ -157,9 +158,10 @@ public final class NodeCommand extends BaseCommand {
     }
 
     /**
-     * As {@link #start(NodeConfig)}.
+     * Starts a node.
      *
-     * @param console the nodes that this one serves beside itself, with the console; none as a rule
+     * @param console the regions that this node's console shows; empty for no console
+     * @throws Failure if the settings do not fit the machine or the data, or the disk fails
      */
     static Node start(NodeConfig config, Optional<LocalRegions> console) {
         try {
@@ -172,7 +174,7 @@ public final class NodeCommand extends BaseCommand {
         }
     }
 
-    /** Waits until a node takes reads and writes; a newcomer first fetches what its cluster has. */
+    /** Waits until a node takes reads and writes. A new node first fetches its cluster's data. */
     static void awaitReady(Node node, Time time) {
         while (node.view().notReady().isPresent() && !Thread.currentThread().isInterrupted()) {
             time.pause(PAUSE);
@@ -183,7 +185,7 @@ public final class NodeCommand extends BaseCommand {
         return "http://" + text(address);
     }
 
-    /** {@code host:port} as one on this machine can use it. */
+    /** {@code host:port} for a client on this machine. */
     static String text(InetSocketAddress address) {
         String host = address.getAddress().isAnyLocalAddress()
                 ? "127.0.0.1"

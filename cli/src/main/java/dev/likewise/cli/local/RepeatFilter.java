@@ -9,24 +9,21 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * Lets so many lines of a kind through until the window ends, then says in one line how many more there were. Of a kind are
- * lines with the same logger, level and message before its arguments are put in, so that a client or a peer cannot make new
- * kinds. Safe for all threads; a line that is left out costs one update of a map, and is neither formatted nor is its stack
- * trace looked at.
+ * Limits the lines of one kind in each window, then logs how many it dropped. A kind is a logger, a level and a message
+ * without its arguments, so clients and peers cannot create kinds. Safe for all threads. A dropped line costs one map
+ * update and is never formatted.
  *
- * <ul>
- *   <li>ERROR is counted like the rest: a bug that one request shows, every request may show, and it is the errors that
- *       carry stack traces. The level is part of the kind, so no warning ever takes an error's place.
- *   <li>DEBUG and TRACE are not counted; whoever asks for them wants all.
- *   <li>When {@link #KINDS_MAX} kinds are known, all others share one a level until the window ends. They may then hide each
- *       other, but there is no way to fill the log. Threads that come at the same moment may go over that bound by one each.
- * </ul>
+ * <p>Errors are limited too: every request may hit the same bug, and errors carry stack traces. A warning never
+ * displaces an error. DEBUG and TRACE are not limited.
  *
- * <p>Not logback's {@code DuplicateMessageFilter}: that counts without an end, so that a line that has come six times never
- * comes again until a hundred others have, mixes the lines of all loggers and levels, and does not say what it left out.
+ * <p>Beyond {@link #KINDS_MAX} kinds, new kinds share one counter per level until the window ends. They may hide each
+ * other, but cannot fill the log. Each concurrent thread may exceed that bound by one.
+ *
+ * <p>Logback's {@code DuplicateMessageFilter} does not fit. It has no window, mixes all loggers and levels, and does
+ * not report what it dropped.
  */
 final class RepeatFilter extends TurboFilter {
-    /** How many kinds are told apart; nodes have about a hundred, libraries the rest. */
+    /** A node has about a hundred kinds; the rest is room for libraries. */
     static final int KINDS_MAX = 500;
 
     private static final Marker SUMMARY = MarkerFactory.getDetachedMarker("left-out");
@@ -37,12 +34,12 @@ final class RepeatFilter extends TurboFilter {
 
     private final int linesMax;
     private final String window;
-    /** How many lines came in this window, those that were left out too. */
+    /** Lines in this window, including dropped ones. */
     private final ConcurrentHashMap<Kind, Long> lines = new ConcurrentHashMap<>();
 
     /**
-     * @param linesMax how many lines of a kind pass in a window, at least 1
-     * @param window how long one is, in words; who calls {@link #endWindow} keeps to it
+     * @param linesMax how many lines of one kind pass in a window, at least 1
+     * @param window the time between calls of {@link #endWindow}, as text for the log
      */
     RepeatFilter(int linesMax, String window) {
         this.linesMax = linesMax;
@@ -52,7 +49,7 @@ final class RepeatFilter extends TurboFilter {
     @Override
     public FilterReply decide(
             Marker marker, Logger logger, Level level, String message, Object[] arguments, Throwable thrown) {
-        // Filters are asked before the level is looked at, and without a message by isInfoEnabled and the like.
+        // Logback calls filters before it checks the level. isInfoEnabled and the like pass no message.
         if (message == null
                 || marker == SUMMARY
                 || !level.isGreaterOrEqual(Level.INFO)
@@ -71,7 +68,7 @@ final class RepeatFilter extends TurboFilter {
                 : new Kind(logger.getLoggerContext().getLogger(RepeatFilter.class), level, OTHERS);
     }
 
-    /** Says what was left out since the last call, and begins to count anew. Nothing is counted twice or lost. */
+    /** Logs how many lines were dropped, and starts a new window. Each line counts in exactly one window. */
     void endWindow() {
         for (Kind kind : lines.keySet()) {
             Long count = lines.remove(kind);

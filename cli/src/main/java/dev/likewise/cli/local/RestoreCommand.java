@@ -23,10 +23,9 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise restore}. */
 @Command(
         name = "restore",
-        description =
-                "Puts a backup into a data directory; no node runs there meanwhile. The node that is started on it is a"
-                        + " new replica: it joins the others, takes what they have, and takes again, as taps of its own, what"
-                        + " only the backup has. The replica that the backup is of is retired. Interrupted, it can be done again.",
+        description = "Restores a backup into a data directory where no node runs. The node then starts as a new"
+                + " replica and retires the backup's replica. It fetches the cluster's data and recovers the"
+                + " taps that only the backup has. An interrupted restore can be repeated.",
         footer = {
             "",
             "Examples:",
@@ -38,30 +37,28 @@ public final class RestoreCommand extends BaseCommand {
 
     @Parameters(
             paramLabel = "NAME|DIR",
-            description =
-                    "A backup by its name, below --backup-dir; or the directory of one, or of a copy of it, wherever it is;"
-                            + " or a store that a node has set aside, DIR/set-aside/INCARNATION, where all members wait"
-                            + " for one another. What has a '/' in it is a directory.")
+            description = "The name of a backup in --backup-dir, or the directory of a backup. A value with '/' is a"
+                    + " directory. If all members wait for each other, it can also be a store that was set aside:"
+                    + " DIR/set-aside/INCARNATION.")
     String source;
 
     @Option(
             names = "--backup-dir",
             paramLabel = "DIR",
-            description = "Where backups by their names are: the node's own setting. Else LIKEWISE_BACKUP_DIR; without"
-                    + " either, a name is a directory in this one.")
+            description = "The node's directory for backups. Default: LIKEWISE_BACKUP_DIR, else the current directory.")
     Path backupDir;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
             required = true,
-            description = "The node's data directory: empty, or not there.")
+            description = "The node's data directory; it must be empty or missing.")
     Path data;
 
     @Option(
             names = "--only-member",
-            description = "Nothing else is left of the cluster: retires all other members, for good, so that the node"
-                    + " keeps what the backup has and waits for nobody.")
+            description = "Use this if all other nodes are lost. It retires them permanently, so the node keeps the"
+                    + " backup's data and does not wait for them.")
     boolean onlyMember;
 
     @Mixin
@@ -143,6 +140,6 @@ public final class RestoreCommand extends BaseCommand {
                 + restored.replica().node() + " with this directory: "
                 + (onlyMember
                         ? "it goes on as a new replica, with this data."
-                        : "it goes on as a new replica, joins the others and takes again what only the backup has."));
+                        : "it goes on as a new replica, joins the others and recovers what only the backup has."));
     }
 }

@@ -23,10 +23,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise salvage}. */
 @Command(
         name = "salvage",
-        description =
-                "Shows the stores that were set aside in a data directory when its node started over: whose each was,"
-                        + " why, how large it is, and what became of the taps that only it had. Nothing removes them but"
-                        + " --remove. It does not matter whether the node runs.",
+        description = "Lists the stores that a node set aside when it started over: replica, reason, size and"
+                + " recovered taps. Only --remove deletes them. The node may be running.",
         footer = {
             "",
             "Examples:",
@@ -39,13 +37,13 @@ public final class SalvageCommand extends BaseCommand {
     @Parameters(paramLabel = "DIR", arity = "0..1", description = "The node's data directory.")
     Path directory;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "The same, as other commands have it.")
+    @Option(names = "--data", paramLabel = "DIR", description = "The same as DIR.")
     Path data;
 
     @Option(
             names = "--remove",
             paramLabel = "INCARNATION",
-            description = "Remove this one, with its report, for good. Refused until its taps have been taken again.")
+            description = "Delete this store and its report permanently. Refused until its taps are recovered.")
     String remove;
 
     @Mixin

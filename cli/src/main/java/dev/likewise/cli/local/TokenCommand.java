@@ -21,9 +21,8 @@ import picocli.CommandLine.Option;
 /** {@code likewise token}. */
 @Command(
         name = "token",
-        description =
-                "Makes a token for nodes with auth jwt and the same secret (HS256): for development, and for who has no"
-                        + " identity provider. Whoever has the secret can be anyone.",
+        description = "Signs a token (HS256) for nodes with auth jwt and the same secret. Use it in development,"
+                + " or without an identity provider. The secret can sign for any user, so keep it safe.",
         footer = {
             "",
             "Examples:",
@@ -33,13 +32,10 @@ import picocli.CommandLine.Option;
         })
 public final class TokenCommand extends BaseCommand {
 
-    @Option(names = "--user", paramLabel = "USER", required = true, description = "Whom the token stands for.")
+    @Option(names = "--user", paramLabel = "USER", required = true, description = "The token's user.")
     String user;
 
-    @Option(
-            names = "--scope",
-            paramLabel = "SCOPE",
-            description = "What else they may, like inspect; may be given several times.")
+    @Option(names = "--scope", paramLabel = "SCOPE", description = "A scope to grant, like inspect; repeatable.")
     List<String> scopes = new ArrayList<>();
 
     @Option(
@@ -53,13 +49,13 @@ public final class TokenCommand extends BaseCommand {
             names = "--ttl",
             paramLabel = "TIME",
             defaultValue = "1h",
-            description = "How long it is good, like 15m or 8h (default: 1h).")
+            description = "How long the token is valid, like 15m or 8h (default: 1h).")
     Duration ttl;
 
-    @Option(names = "--issuer", paramLabel = "NAME", description = "Who made it, where nodes have a jwt-issuer.")
+    @Option(names = "--issuer", paramLabel = "NAME", description = "The issuer, for nodes with a jwt-issuer.")
     String issuer;
 
-    @Option(names = "--audience", paramLabel = "NAME", description = "Whom it is for, where nodes have a jwt-audience.")
+    @Option(names = "--audience", paramLabel = "NAME", description = "The audience, for nodes with a jwt-audience.")
     String audience;
 
     public TokenCommand(Shell shell) {

@@ -1,5 +1,6 @@
 /**
- * The commands that run nodes in this process, {@code node}, {@code dev}, {@code demo}, and those that work on the disk of a node
- * that does not run, {@code restore}, {@code salvage}; and {@code token}, which signs as nodes check. The only package that knows {@code node}.
+ * The commands that work on this machine. {@code node}, {@code dev} and {@code demo} run nodes in this process.
+ * {@code restore} and {@code salvage} work on a data directory. {@code doctor} checks the machine, and {@code token}
+ * signs a token.
  */
 package dev.likewise.cli.local;

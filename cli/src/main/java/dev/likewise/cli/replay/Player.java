@@ -24,10 +24,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Plays a trace: many users at a time, each user's taps one after the other.
+ * Plays a trace: many users at a time, each user's taps in order.
  *
- * <p>A tap that a node does not take is sent again, to the next node and after a pause once all were tried, until one takes
- * it: a tap may be taken twice without harm.
+ * <p>A failed tap goes to the next node, with a pause after each round. That is safe because taps are idempotent.
  */
 final class Player {
     private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
@@ -61,10 +60,10 @@ final class Player {
     }
 
     /**
-     * Plays all taps; comes back when the last is acknowledged.
+     * Plays all taps and returns when the last is acknowledged.
      *
-     * @param watcher called about five times a second by the caller's thread
-     * @throws Failure if a tap is refused for good, or by all nodes for too long
+     * @param watcher runs about five times per second on the caller's thread
+     * @throws Failure if a node refuses a tap permanently, or no node takes it in time
      */
     Played play(Runnable watcher) {
         start = time.nanos();
@@ -89,7 +88,7 @@ final class Player {
         return played();
     }
 
-    /** How far it has come. */
+    /** The totals so far. */
     Played played() {
         return new Played(acknowledged.sum(), retries.sum(), failovers.sum(), Duration.ofNanos(time.nanos() - start));
     }
@@ -144,7 +143,7 @@ final class Player {
         }
     }
 
-    /** The first at or after a node, round and round, that does not rest; that node itself where all do. */
+    /** The next node, in a circle, that is not avoided; the given node if all are. */
     private int atOrAfter(int node) {
         long now = time.nanos();
         for (int i = 0; i < nodes.size(); i++) {
@@ -201,31 +200,31 @@ final class Player {
     record PlayOptions(Spread spread, long seed, int concurrency, double tapsPerSecond, Duration giveUpAfter) {}
 
     /**
-     * How a replay went.
+     * The totals of a replay.
      *
-     * @param taps acknowledged
-     * @param retries attempts that a node did not take
-     * @param failovers taps taken by another node than the one they were meant for
+     * @param taps acknowledged taps
+     * @param retries attempts that failed
+     * @param failovers taps that a node other than the first choice took
      */
     record Played(long taps, long retries, long failovers, Duration time) {
-        /** Taps a second. */
+        /** Taps per second. */
         double rate() {
             return taps / Math.max(time.toNanos() / 1e9, 1e-9);
         }
     }
 
-    /** To which of several nodes a tap goes first. */
+    /** Chooses the first node to try for a tap. */
     enum Spread {
-        /** Any, by chance: a user's taps meet in all regions. */
+        /** A random node, so one user's taps reach all regions. */
         RANDOM,
-        /** Each user has a node. */
+        /** One fixed node for each user. */
         USER,
-        /** The first. */
+        /** Always the first node. */
         FIRST;
 
         private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-        /** The same for the same arguments, however threads run. */
+        /** Depends only on the arguments, so a seed repeats a run whatever the threads do. */
         int choose(long seed, int tap, int user, int nodes) {
             long key = this == USER ? user : tap;
             return this == FIRST ? 0 : (int) Long.remainderUnsigned(mixed(seed + key * GOLDEN), nodes);
@@ -239,15 +238,12 @@ final class Player {
         }
     }
 
-    /**
-     * Hands out taps in the order of the trace, but never two of one user at a time: a user's taps follow one another, each
-     * after the answer to the one before. Safe for all threads.
-     */
+    /** Hands out taps in the order of the trace, with at most one tap per user in flight. Safe for all threads. */
     static final class TapQueue {
         static final int NONE = -1;
 
         private final Trace trace;
-        /** Taps that wait for their user's tap in flight; a user is in here only while one is. */
+        /** The users with a tap in flight, and their waiting taps. */
         private final Map<Integer, Queue<Integer>> inFlight = new HashMap<>();
 
         private int next;
@@ -270,7 +266,7 @@ final class Player {
             return NONE;
         }
 
-        /** As {@link #take}, by who got an answer to a tap: the same user's next one comes first. */
+        /** Marks a tap as answered and takes the next one, from the same user if one waits. */
         synchronized int takeAfter(int answered) {
             Integer tap = inFlight.get(trace.userOf(answered)).poll();
             if (tap != null) {
@@ -282,17 +278,16 @@ final class Player {
     }
 
     /**
-     * The session tokens of all users.
+     * The session tokens of all users. Safe for all threads, if one thread at a time handles a user.
      *
-     * <p>A token remembers a user's last 16 taps. Where a pair is tapped again later than that, the token of that pair's last
-     * tap is sent instead of the user's newest, so that the later tap always gets the later version, whatever the nodes' clocks
-     * say. Safe for all threads, as long as each user is in the hands of one at a time.
+     * <p>A token remembers only a user's last 16 taps. So a repeated tap on a post carries the token from the earlier
+     * tap on that post. The later tap then gets the later version, whatever the nodes' clocks say.
      */
     static final class Sessions {
         private final Trace trace;
         private final Map<Integer, String> newest = new ConcurrentHashMap<>();
         private final Map<Long, String> ofPair = new ConcurrentHashMap<>();
-        /** By pair that is tapped more than once: its last tap. */
+        /** The last tap of each pair that has several taps. */
         private final Map<Long, Integer> lastOf = new HashMap<>();
 
         Sessions(Trace trace) {

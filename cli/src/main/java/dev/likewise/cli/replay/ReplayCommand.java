@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "replay",
         description = {
-            "Plays recorded taps, ts_ms,user,post,action, in order: many users at a time, each user's taps one after the"
-                    + " other with one session. A tap that a node does not take goes to the next --url.",
+            "Plays recorded taps (ts_ms,user,post,action): many users at a time, each user's taps in"
+                    + " order and in one session. A tap that fails goes to the next --url.",
             "With --verify it then waits until the regions agree (--timeout, default: 60s) and compares every post in"
                     + " every region with the file's own outcome. Exit code 0 if all are right, else 1."
         },
@@ -55,14 +55,14 @@ public final class ReplayCommand extends ClientCommand {
             description = "Which --url a tap goes to: any, one for each user, or the first (default: random).")
     String spread;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Repeats the chance of an earlier run.")
+    @Option(names = "--seed", paramLabel = "N", description = "Repeat the random choices of an earlier run.")
     Long seed;
 
     @Option(
             names = "--rate",
             paramLabel = "N|max",
             defaultValue = "max",
-            description = "Taps a second, or as fast as nodes answer (default: max).")
+            description = "Taps per second, or as fast as nodes answer (default: max).")
     String rate;
 
     @Option(
@@ -76,18 +76,17 @@ public final class ReplayCommand extends ClientCommand {
             names = "--give-up",
             paramLabel = "TIME",
             defaultValue = "60s",
-            description = "How long to go on trying one tap (default: 60s).")
+            description = "How long to retry one tap (default: 60s).")
     Duration giveUpAfter;
 
-    @Option(names = "--verify", description = "Compare the outcome with the file's own.")
+    @Option(names = "--verify", description = "Check the final counts against the file.")
     boolean verify;
 
     @Option(
             names = "--settle",
             paramLabel = "TIME",
             defaultValue = "2s",
-            description =
-                    "How long regions that agree on something wrong must stay so to be called wrong (default: 2s).")
+            description = "How long regions must agree on a wrong count before it is reported (default: 2s).")
     Duration settle;
 
     public ReplayCommand(Shell shell) {

@@ -19,7 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Taps in the order in which they are to be played. Users, posts and taps are numbered from 0, in order of appearance. */
+/**
+ * Recorded taps, in order. Users, posts and taps are numbered from 0 as they appear. Does not change after it is read.
+ */
 final class Trace {
     private final Names users = new Names();
     private final Names posts = new Names();
@@ -96,12 +98,12 @@ final class Trace {
         return posts.names.get(number);
     }
 
-    /** The same for two taps if, and only if, they are of the same user and post. */
+    /** A key for the tap's pair of user and post. */
     long pairOf(int tap) {
         return ((long) userOf[tap] << 32) | postOf[tap];
     }
 
-    /** Numbers for names. */
+    /** Gives each name a number. */
     private static final class Names {
         private final List<String> names = new ArrayList<>();
         private final Map<String, Integer> numbers = new HashMap<>();
@@ -118,12 +120,11 @@ final class Trace {
     }
 
     /**
-     * What a trace must come to, by its own words: the last action of each user on each post wins. Made from the file alone; no
-     * node is asked.
+     * The expected result of a trace, from the file alone: each user's last tap on a post wins.
      *
-     * @param pairs how many users and posts were ever brought together
-     * @param livePairs how many of them end in a like
-     * @param likes by post, in order of appearance; 0 where no like is left
+     * @param pairs distinct pairs of user and post
+     * @param livePairs pairs that end with a like
+     * @param likes the count of each post, in order of appearance, including zeros
      */
     record Outcome(long pairs, long livePairs, Map<String, Long> likes) {
         static Outcome of(Trace trace) {
@@ -148,8 +149,8 @@ final class Trace {
     }
 
     /**
-     * Reads a trace: UTF-8, a line a tap, {@code ts_ms,user,post,action}, {@code action} being {@code like} or {@code unlike}.
-     * A first line that says just that is a heading. Nothing is quoted, so ids hold no commas.
+     * Reads UTF-8 with one tap per line: {@code ts_ms,user,post,action}. The action is {@code like} or {@code unlike}.
+     * The first line may be this heading. There is no quoting, so ids have no commas.
      */
     private static final class TraceReader {
         private static final String HEADING = "ts_ms,user,post,action";

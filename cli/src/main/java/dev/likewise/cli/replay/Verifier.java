@@ -16,10 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Waits until the regions agree, then compares every post in every region with what the file says.
+ * Waits until the regions agree, then compares every post in every region with the trace.
  *
- * <p>Regions that agree with each other but not with the file get a moment more, since they may agree by chance while taps
- * are under way.
+ * <p>Regions can agree by chance while records are in flight. So a wrong count must last a while before it is reported.
  */
 final class Verifier {
     private static final Duration PAUSE = Duration.ofMillis(250);
@@ -28,9 +27,7 @@ final class Verifier {
     private final Time time;
     private final Duration settle;
 
-    /**
-     * @param settle how long regions that agree on something wrong must stay so
-     */
+    /** @param settle how long regions must agree on a wrong count before it is reported */
     Verifier(List<NodeClient> nodes, Time time, Duration settle) {
         this.nodes = nodes;
         this.time = time;
@@ -65,7 +62,7 @@ final class Verifier {
         }
     }
 
-    /** One answer a node; none where a node does not answer at the moment. */
+    /** One answer for each node; empty if any node fails temporarily. */
     private List<Answer<Map<String, Counted>>> ask(List<String> posts, boolean lastTime) {
         try {
             return Unreachable.callAll(nodes, node -> node.counts(Who.ANONYMOUS, posts));
@@ -84,19 +81,17 @@ final class Verifier {
     }
 
     /**
-     * What the regions show beside what the file says.
+     * The counts of the regions compared with the trace.
      *
-     * @param regions names, in the order they were given
-     * @param posts how many were compared
-     * @param agree whether all regions show the same
-     * @param differences from the file, by post and region
-     * @param waited until then
+     * @param regions their names, in the given order
+     * @param posts how many posts were compared
+     * @param agree whether all regions show the same counts
      */
     record Verification(List<String> regions, int posts, boolean agree, List<Difference> differences, Duration waited) {
-        /** What one region shows of one post, and what it should; −1 where it hides the count or does not know. */
+        /** A wrong count. {@code shown} is −1 if the count is hidden or missing. */
         record Difference(String post, String region, long expected, long shown) {}
 
-        /** @param shown by region, as {@link #regions} */
+        /** @param shown the counts of each region, in the order of {@code regions} */
         static Verification of(
                 Map<String, Long> expected, List<String> regions, List<Map<String, Long>> shown, Duration waited) {
             List<Difference> differences = new ArrayList<>();

@@ -1,2 +1,2 @@
-/** Playing a recorded trace to several nodes, and checking what came of it against the trace alone. */
+/** {@code likewise replay}: plays a recorded trace to several nodes, and checks their counts against the trace. */
 package dev.likewise.cli.replay;

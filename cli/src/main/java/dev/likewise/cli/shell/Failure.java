@@ -34,7 +34,9 @@ public class Failure extends RuntimeException {
         return new Failure(ExitCode.REFUSED, message);
     }
 
-    /** Why a file cannot be read or written, in a few words. The exception's own message is often only the file's name. */
+    /**
+     * Why a file cannot be read or written, in a few words. The exception's own message is often only the file's name.
+     */
     public static String fileReason(IOException e) {
         if (e instanceof NoSuchFileException) {
             return "no such file";

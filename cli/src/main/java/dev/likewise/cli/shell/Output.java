@@ -16,7 +16,7 @@ public final class Output {
         this.verbose = verbose;
     }
 
-    /** Whether results are JSON; then {@link #json} is the only way out. */
+    /** Whether results are JSON. Then a command prints nothing else on standard output. */
     public boolean isJson() {
         return json;
     }
@@ -78,7 +78,7 @@ public final class Output {
         }
     }
 
-    /** What makes results doubtful, on standard error; also with {@code -q}. */
+    /** A warning about the results, on standard error; also with {@code -q}. */
     public void warning(String text) {
         shell.err().println("likewise: " + Text.printable(text));
     }
@@ -96,7 +96,7 @@ public final class Output {
         shell.err().flush();
     }
 
-    /** Colour, or none. */
+    /** An ANSI text style. */
     enum Paint {
         GOOD("32"),
         BAD("31"),

@@ -5,7 +5,7 @@ import java.util.Locale;
 /** One line that shows how much is done, how fast, and how long the rest will take. */
 public final class ProgressBar {
     private static final int CELLS = 24;
-    /** How much the newest rate weighs against the ones before. */
+    /** The weight of the newest rate in the moving average. */
     private static final double WEIGHT = 0.2;
 
     private final long all;
@@ -14,14 +14,14 @@ public final class ProgressBar {
     private long lastNanos;
     private double rate = -1;
 
-    /** @param nanos the time now, of any clock that only goes on */
+    /** @param nanos the current time of a monotonic clock */
     public ProgressBar(long all, String noun, long nanos) {
         this.all = all;
         this.noun = noun;
         this.lastNanos = nanos;
     }
 
-    /** The line, for so much done by now. */
+    /** Updates the rate and returns the line. */
     public String at(long done, long nanos) {
         double seconds = (nanos - lastNanos) / 1e9;
         if (seconds > 0) {

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Rows under headings, columns two blanks apart; numbers to the right. */
+/** A table of text. Columns are two spaces apart, and numbers are aligned right. */
 public final class Table {
     private static final String GAP = "  ";
-    /** Narrower than this no column is made: what is left would say nothing. */
+    /** A column is never cut below this width, because the rest would be useless. */
     private static final int LEAST = 9;
 
     private final List<String> headings;
@@ -43,18 +43,18 @@ public final class Table {
         return rows.isEmpty();
     }
 
-    /** As {@link #lines(boolean, int)}, however wide. */
+    /** The lines without a limit on their width. */
     List<String> lines(boolean colour) {
         return lines(colour, Integer.MAX_VALUE);
     }
 
     /**
-     * The lines, without blanks at their ends; the first is the headings, if there is one that is not empty.
+     * The lines, without trailing spaces. The headings come first, unless all are empty.
      *
-     * <p>What does not fit is cut in its middle, where ids differ least, with a sign that it was: the widest first, numbers
-     * and what is short never. Without headings it is prose, which is left to the terminal.
+     * <p>If the table is too wide, the widest texts are cut in the middle, where ids differ least. Numbers and short
+     * texts are never cut. A table without headings holds prose, which the terminal wraps.
      *
-     * @param most how many cells a line may have
+     * @param most the largest width of a line, in terminal cells
      */
     public List<String> lines(boolean colour, int most) {
         int[] widths = new int[headings.size()];

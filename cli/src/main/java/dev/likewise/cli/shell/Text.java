@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Words and widths. */
+/** Formats numbers and texts for a terminal. */
 public final class Text {
     private static final int KIB = 1024;
 
@@ -58,7 +58,7 @@ public final class Text {
         return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));
     }
 
-    /** Takes out what could steer a terminal, or turn round what stands beside it; used on all that came from elsewhere. */
+    /** Replaces characters that control a terminal or reverse text. Use it on all text from outside. */
     public static String printable(String text) {
         StringBuilder safe = null;
         for (int i = 0; i < text.length(); i++) {
@@ -81,7 +81,7 @@ public final class Text {
                 || c == '\u061C';
     }
 
-    /** A text in so many cells at most: where it is longer, beginning and end with a sign between them. */
+    /** Shortens a text to at most this many cells by replacing its middle with an ellipsis. */
     public static String cut(String text, int most) {
         if (width(text) <= most) {
             return text;

@@ -1,2 +1,2 @@
-/** The environment of every command: streams, variables, time, exit codes. */
+/** What surrounds a command: streams, variables, time, exit codes, and output as tables or JSON. */
 package dev.likewise.cli.shell;

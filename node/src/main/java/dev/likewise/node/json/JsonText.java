@@ -23,9 +23,10 @@ import java.util.Optional;
 /**
  * Writes JSON on one line: maps, collections, records, text, numbers, booleans, {@link JsonObject} and null.
  *
- * <p>A record is an object. {@code lagMillis} becomes {@code lag_ms}, {@code roundTripMicros} becomes {@code round_trip_us}, and
- * all other names only change to snake case. An empty {@link Optional} is null. An {@link Instant} is RFC 3339 with
- * milliseconds. The positions of a version vector are texts, because a JavaScript number loses the last digits of a large one.
+ * <p>A record is an object. {@code lagMillis} becomes {@code lag_ms}, {@code roundTripMicros} becomes
+ * {@code round_trip_us}, and all other names only change to snake case. An empty {@link Optional} is null. An
+ * {@link Instant} is RFC 3339 with milliseconds. The positions of a version vector are texts, because a JavaScript
+ * number loses the last digits of a large one.
  */
 public final class JsonText {
     private static final JsonFactory FACTORY = new JsonFactory();

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes records of JSON objects that {@link JsonText} has written, perhaps in another version: members that the record does not
- * know are ignored. A missing text is empty, a missing number zero, and a missing list has no elements.
+ * Reads records from JSON that {@link JsonText} wrote, perhaps in another version. Unknown members are ignored. A
+ * missing text, list or map is empty, a missing number is zero, and a missing record is an error.
  */
 final class RecordBinder {
     private static final JsonObject NOTHING = new JsonObject(Map.of());

@@ -1,8 +1,7 @@
 /**
- * JSON of operators' answers. A record is written and read by its components, so the node and the command line share one type
- * for each answer.
+ * JSON of operators' answers. A record is written and read by its components, so the node and the command line share
+ * one type for each answer.
  *
- * <p>This is not jackson-databind: its first answer costs about 0.5 s of processor time, which is more than a whole short
- * command needs.
+ * <p>Jackson's core parses and writes the text. ADR 0018 says why no library binds the records.
  */
 package dev.likewise.node.json;

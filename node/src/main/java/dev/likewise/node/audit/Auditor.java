@@ -1,9 +1,13 @@
 package dev.likewise.node.audit;
 
 import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.State;
 import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.audit.AuditRun.Scope;
+import dev.likewise.node.audit.Pacer.Cancellation;
+import dev.likewise.node.audit.Pacer.CancelledException;
 import dev.likewise.node.config.Settings.AuditSettings;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.security.SafeLog;
@@ -14,14 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Audits this node on a thread of its own, one audit at a time: those that are asked for, and in between, slot by slot and
- * spread over the time they may take, the background audit, which makes way for the others. Safe for all threads.
+ * Runs this node's audits on its own thread, one at a time. A requested audit cancels the background audit, which
+ * otherwise checks the store slot by slot. Thread-safe.
  */
 public final class Auditor implements Audits, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
@@ -35,7 +42,7 @@ public final class Auditor implements Audits, AutoCloseable {
     private final AuditedNode node;
     private final Clock clock;
     private final LongSupplier nanos;
-    private final DriftLedger ledger;
+    private final KnownDrift drift;
     private final BackgroundRound round;
     private final String idFront;
     private final Thread thread;
@@ -44,18 +51,22 @@ public final class Auditor implements Audits, AutoCloseable {
     private final Map<String, Job> jobs = new LinkedHashMap<>();
     private Job waiting;
     private Job running;
-    private StandingStill undecided = StandingStill.NONE;
     private long begun;
     private boolean stopping;
 
-    /** One audit with the way to end it. */
-    private record Job(AuditBook book, Scope scope, Cancellation halt) {}
+    /**
+     * What the last full audit could not decide. The same finding again means that nothing moves. Audit thread only.
+     */
+    private Set<AuditFinding> undecided = Set.of();
+
+    /** One audit and its cancellation. */
+    private record Job(Findings findings, Scope scope, Cancellation cancellation) {}
 
     /**
-     * An auditor that does nothing yet.
+     * Creates the auditor; {@link #start()} starts its thread.
      *
      * @param clock for the times in reports
-     * @param nanos a clock that only goes on, for the pace
+     * @param nanos a monotonic clock, for the pace
      * @param random spreads the background audits of several nodes
      */
     public Auditor(AuditSettings settings, AuditedNode node, Clock clock, LongSupplier nanos, RandomGenerator random) {
@@ -63,14 +74,14 @@ public final class Auditor implements Audits, AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.nanos = nanos;
-        this.ledger = new DriftLedger(node.placement().shards());
+        this.drift = new KnownDrift(node.placement().shards());
         this.round =
                 new BackgroundRound(settings.everyMillis(), node.placement().shards() + 1, random, nanos.getAsLong());
         this.idFront = Long.toString(clock.millis(), RADIX) + "-";
         this.thread = new Thread(this::run, "likewise-audit");
     }
 
-    /** Begins to take requests, and the background audit. */
+    /** Starts the thread that runs requested and background audits. */
     public void start() {
         thread.start();
     }
@@ -78,30 +89,31 @@ public final class Auditor implements Audits, AutoCloseable {
     @Override
     public synchronized Started start(Request request) {
         Job first = waiting != null ? waiting : running;
-        if (first != null && !first.book.isBackground()) {
-            return new Started(false, first.book.id());
+        if (first != null && !first.findings.isBackground()) {
+            return new Started(false, first.findings.id());
         }
         if (running != null) {
-            running.halt.call("another audit was asked for");
+            running.cancellation.cancel("another audit was asked for");
         }
         Scope scope = request.posts().isEmpty()
                 ? Scope.all(node.placement())
                 : Scope.posts(request.posts(), node.placement());
         waiting = job(request, false, scope);
         notifyAll();
-        return new Started(true, waiting.book.id());
+        return new Started(true, waiting.findings.id());
     }
 
     private Job job(Request request, boolean background, Scope scope) {
         begun++;
-        AuditBook book = new AuditBook(
+        Findings findings = new Findings(
                 idFront + begun,
                 request,
                 background,
                 clock.instant(),
-                scope.shards().size());
-        Job job = new Job(book, scope, new Cancellation());
-        jobs.put(book.id(), job);
+                scope.shards().size(),
+                drift.rowsSlot());
+        Job job = new Job(findings, scope, new Cancellation());
+        jobs.put(findings.id(), job);
         Iterator<Job> oldest = jobs.values().iterator();
         while (jobs.size() > KEPT) {
             oldest.next();
@@ -112,14 +124,14 @@ public final class Auditor implements Audits, AutoCloseable {
 
     @Override
     public synchronized Optional<AuditReport> find(String id) {
-        return Optional.ofNullable(jobs.get(id)).map(job -> job.book.report());
+        return Optional.ofNullable(jobs.get(id)).map(job -> job.findings.report());
     }
 
     @Override
     public synchronized Summary summary() {
         return new Summary(
-                ledger.posts(),
-                ledger.checkedAt(),
+                drift.posts(),
+                drift.checkedAt(),
                 running != null || waiting != null,
                 jobs.keySet().stream().reduce((older, newer) -> newer));
     }
@@ -154,16 +166,16 @@ public final class Auditor implements Audits, AutoCloseable {
 
     private void audit(Job job) {
         try {
-            Pacer pacer = new Pacer(settings.rowsPerSecond(), nanos, job.halt, job.book::rows);
-            AuditRun run = new AuditRun(node, job.scope, job.book, pacer, nanos, standing());
-            enter(job, run.run());
+            Pacer pacer = new Pacer(settings.rowsPerSecond(), nanos, job.cancellation, job.findings::rows);
+            new AuditRun(node, job.scope, job.findings, pacer, undecided).run();
+            updateDrift(job);
             end(job, State.DONE, "");
-        } catch (HaltedException e) {
+        } catch (CancelledException e) {
             end(job, State.STOPPED, e.getMessage());
         } catch (StoreException e) {
             end(job, State.FAILED, e.getMessage());
         } catch (IllegalStateException e) {
-            // What a store that was closed throws: the node stops, or the disk has failed and is opened again.
+            // A closed store throws this: the node stops, or reopens the store after a disk failure.
             end(job, State.FAILED, "the store was closed meanwhile (" + e.getMessage() + "): audit again");
         } catch (RuntimeException e) {
             SafeLog.error(LOG, "A bug in an audit", e);
@@ -171,34 +183,31 @@ public final class Auditor implements Audits, AutoCloseable {
         }
     }
 
-    private synchronized StandingStill standing() {
-        return undecided;
-    }
-
-    private void enter(Job job, Unrepaired left) {
+    private void updateDrift(Job job) {
         job.scope.shards().forEach((shard, subjects) -> {
             if (!subjects.isEmpty()) {
-                ledger.checkedPosts(shard, subjects, left.of(shard));
-            } else if (left.isRead(shard)) {
-                ledger.checked(shard, left.of(shard), job.book.startedAt());
+                drift.checkedPosts(shard, subjects, job.findings.unrepaired(shard));
+            } else if (job.findings.isRead(shard)) {
+                drift.checked(shard, job.findings.unrepaired(shard), job.findings.startedAt());
             }
         });
-        int rows = ledger.rowsSlot();
+        int rows = drift.rowsSlot();
         if (!job.scope.memberRows()) {
-            ledger.checkedPosts(rows, List.of(), left.of(rows));
-        } else if (left.isRead(rows)) {
-            ledger.checked(rows, left.of(rows), job.book.startedAt());
+            drift.checkedPosts(rows, List.of(), job.findings.unrepaired(rows));
+        } else if (job.findings.isRead(rows)) {
+            drift.checked(rows, job.findings.unrepaired(rows), job.findings.startedAt());
         }
     }
 
     private synchronized void end(Job job, State state, String detail) {
-        job.book.end(state, detail, clock.instant());
-        if (job.book.isBackground()) {
+        job.findings.end(state, detail, clock.instant());
+        if (job.findings.isBackground()) {
             round.ended(state == State.DONE, nanos.getAsLong());
         }
-        AuditReport report = job.book.report();
-        if (!job.scope.isPosts() && !job.book.isBackground()) {
-            undecided = StandingStill.of(report.inFlight());
+        AuditReport report = job.findings.report();
+        if (!job.scope.isPosts() && !job.findings.isBackground()) {
+            undecided =
+                    report.inFlight().stream().map(finding -> finding.with("")).collect(Collectors.toSet());
         }
         log(report);
     }
@@ -222,16 +231,16 @@ public final class Auditor implements Audits, AutoCloseable {
         }
     }
 
-    /** Ends the audit that is under way and the thread; waits for it. Also without {@link #start()}. */
+    /** Cancels the running audit and waits for the thread to end. Works without {@link #start()} too. */
     @Override
     public void close() {
         synchronized (this) {
             stopping = true;
             if (running != null) {
-                running.halt.call("the node stops");
+                running.cancellation.cancel("the node stops");
             }
             if (waiting != null) {
-                waiting.book.end(State.STOPPED, "the node stops", clock.instant());
+                waiting.findings.end(State.STOPPED, "the node stops", clock.instant());
             }
             notifyAll();
         }
@@ -245,6 +254,54 @@ public final class Auditor implements Audits, AutoCloseable {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * The schedule of the background audit. It spreads the slots evenly over a round, to keep the load on the disk low.
+     * It begins at a random slot, so that a node that restarts often still checks all slots. Not thread-safe.
+     */
+    static final class BackgroundRound {
+        private static final long RETRY_MILLIS = 60_000;
+
+        private final boolean never;
+        private final long pauseNanos;
+        private final int slots;
+        private int slot;
+        private long dueAt;
+
+        /**
+         * @param everyMillis the length of a round; 0 for no rounds
+         * @param nanos the time now
+         */
+        BackgroundRound(long everyMillis, int slots, RandomGenerator random, long nanos) {
+            this.never = everyMillis == 0;
+            this.slots = slots;
+            this.pauseNanos = Math.max(1, TimeUnit.MILLISECONDS.toNanos(everyMillis) / slots);
+            this.slot = random.nextInt(slots);
+            this.dueAt = nanos + random.nextLong(pauseNanos);
+        }
+
+        boolean isDue(long nanos) {
+            return !never && nanos - dueAt >= 0;
+        }
+
+        /** The time until the next slot is due, rounded up; a day if there are no rounds. */
+        long millisUntilDue(long nanos) {
+            return never ? TimeUnit.DAYS.toMillis(1) : TimeUnit.NANOSECONDS.toMillis(Math.max(0, dueAt - nanos)) + 1;
+        }
+
+        /** Which slot is next. */
+        int slot() {
+            return slot;
+        }
+
+        /** Schedules the next slot, or the same slot again if its audit did not finish. */
+        void ended(boolean whole, long nanos) {
+            if (whole) {
+                slot = (slot + 1) % slots;
+            }
+            dueAt = nanos + (whole ? pauseNanos : Math.min(pauseNanos, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)));
         }
     }
 }

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Adds up the registers of one subject and holds the sums against its columns, by the laws of {@code docs/counting.md}: a
- * column's net is the sum of its replica's credits, and all nets together are the number of present registers.
+ * Adds up the registers of one subject and compares the sums with its columns. The laws are in {@code
+ * docs/counting.md}: a column's net is the sum of its replica's credits, and the sum of all nets is the number of
+ * present registers.
  */
 final class CreditSum {
     private final Map<ReplicaId, Long> credits = new TreeMap<>();
@@ -35,7 +36,7 @@ final class CreditSum {
     }
 
     /**
-     * What does not fit, column by column and then as a whole.
+     * The differences of each column, then of the count.
      *
      * @param derived retired replicas whose columns this node derives
      */
@@ -66,6 +67,30 @@ final class CreditSum {
             List<Difference> differences, Kind kind, Optional<ReplicaId> replica, long expected, long found) {
         if (expected != found) {
             differences.add(new Difference(kind, replica, expected, found));
+        }
+    }
+
+    /**
+     * Two numbers that must be equal and are not.
+     *
+     * @param kind the broken law
+     * @param replica the owner of the column; empty for the count
+     * @param expected the number according to the registers
+     * @param found the number according to the columns
+     */
+    record Difference(Kind kind, Optional<ReplicaId> replica, long expected, long found) {
+        /** Whether the law holds only at rest. Until then, records in flight may explain the difference. */
+        boolean onlyAtRest() {
+            return kind == Kind.FOREIGN_COLUMN || kind == Kind.COUNT;
+        }
+
+        boolean isOwn() {
+            return kind == Kind.OWN_COLUMN;
+        }
+
+        /** Whether the other is about the same column, or both about the count. */
+        boolean isSameLawAs(Difference other) {
+            return kind == other.kind && replica.equals(other.replica);
         }
     }
 }

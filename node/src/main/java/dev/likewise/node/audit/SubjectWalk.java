@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Goes through a shard at one moment, subject by subject: its columns, then its registers, in pieces. Subjects that have
- * only columns or only registers come too. For one thread.
+ * Walks a pinned shard subject by subject: first the columns, then the registers in pieces. Includes subjects that have
+ * only columns or only registers. One thread.
  */
 final class SubjectWalk {
-    /** How many rows are read at a time: what a thread that wants to close the store waits for. */
+    /** Rows per read. A thread that closes the store waits for one read at most. */
     private static final int PIECE_ROWS = 1_000;
 
     /** Sees each subject. */
@@ -97,7 +97,7 @@ final class SubjectWalk {
         }
     }
 
-    /** Visits the subjects that have columns and no registers, up to one that has; {@code null} for all. */
+    /** Visits the subjects without registers that come before {@code subject}; with {@code null}, all that remain. */
     private void visitColumnsBefore(Subject subject, Visitor visitor) {
         for (SubjectColumns next = peekColumns();
                 next != null && (subject == null || next.subject().compareTo(subject) < 0);

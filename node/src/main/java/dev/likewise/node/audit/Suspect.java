@@ -1,28 +1,37 @@
 package dev.likewise.node.audit;
 
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
+import dev.likewise.node.audit.CreditSum.Difference;
+import dev.likewise.node.audit.PinnedShard.Measurement;
 
-/** A subject of a shard in which something did not fit when it was read. For one thread. */
+/** A subject whose columns differed from its registers in one shard. One thread. */
 final class Suspect {
+    static final String REPAIR_UNSEEN = "the repair did not take effect in time: audit again";
+
+    private static final String REGISTER_LOST =
+            "a register of this post is lost or altered here, as a left-over row shows: let digests between nodes bring it"
+                    + " back, then audit again";
+
     final int shard;
     final Subject subject;
-    private Measured measured;
+    private Measurement measured;
     private boolean atRest;
     private boolean registerLost;
-    private Measured afterRepair;
+    private Measurement afterRepair;
 
-    Suspect(int shard, Subject subject, Measured measured) {
+    Suspect(int shard, Subject subject, Measurement measured) {
         this.shard = shard;
         this.subject = subject;
         this.measured = measured;
     }
 
-    Measured measured() {
+    Measurement measured() {
         return measured;
     }
 
-    /** Takes a later look for the one that counts. */
-    void measureAgain(Measured later) {
+    /** Replaces the measurement with a later one. */
+    void measureAgain(Measurement later) {
         measured = later;
         atRest = false;
     }
@@ -32,7 +41,7 @@ final class Suspect {
         atRest = true;
     }
 
-    /** Whether it is open if what does not fit is wrong or only under way. */
+    /** Whether records in flight may still explain a difference. */
     boolean isUndecided() {
         return !atRest && measured.hasUndecided();
     }
@@ -41,17 +50,17 @@ final class Suspect {
         return atRest || !difference.onlyAtRest();
     }
 
-    /** A left-over row speaks of a register that is gone or was altered. */
+    /** Notes that a stray member row proves a lost or altered register. */
     void registerLost() {
         registerLost = true;
     }
 
-    /** Whether the registers are in doubt, so that nothing may be made to follow from them. */
+    /** Whether the registers are in doubt. Then no column may be repaired from them. */
     boolean isRegisterLost() {
         return registerLost;
     }
 
-    void repaired(Measured seen) {
+    void repaired(Measurement seen) {
         afterRepair = seen;
     }
 
@@ -60,8 +69,21 @@ final class Suspect {
         return afterRepair != null && afterRepair.isWithout(difference);
     }
 
-    /** Whether a repair was tried. */
-    boolean wasRepaired() {
-        return afterRepair != null;
+    /** One sentence for the operator: why a difference remains, and what to do. */
+    String advice(Difference difference, boolean repairAsked) {
+        if (registerLost && (difference.isOwn() || difference.kind() == Kind.FOREIGN_COLUMN)) {
+            return REGISTER_LOST;
+        }
+        return switch (difference.kind()) {
+            case OWN_COLUMN ->
+                repairAsked ? REPAIR_UNSEEN : "audit with repair, and the column follows from the registers again";
+            case FOREIGN_COLUMN ->
+                "only " + difference.replica().orElseThrow() + " moves this column: audit that node;"
+                        + " if it is clean there, the damage is on this node's disk";
+            case DERIVED_COLUMN -> "repair moves a node's own column only; this one was derived wrongly here";
+            case COUNT -> measured.own().isPresent() ? "follows from the own column" : "follows from a column";
+            case MEMBER_ROW_MISSING, MEMBER_ROW_STRAY, UNREADABLE ->
+                throw new IllegalArgumentException(difference + " (expected: of a column or the count)");
+        };
     }
 }

@@ -1,8 +1,8 @@
 /**
- * Holds the store against its laws, off the writers' threads: reads shards at pinned moments, slowly, and says what does not
- * fit; repairs go through the writers.
+ * Checks columns and member rows against the registers. An audit reads pinned shards slowly, on its own thread. Repairs
+ * go through the writers.
  *
- * <p>Only {@code api}, {@code replication} and {@code crdt} may come in; what an audit needs of the node is {@link
- * dev.likewise.node.audit.AuditedNode}.
+ * <p>{@code Auditor} schedules audits, {@code AuditRun} is one audit, and {@code CreditSum} holds the laws. The package
+ * sees the node only through {@link dev.likewise.node.audit.AuditedNode}.
  */
 package dev.likewise.node.audit;

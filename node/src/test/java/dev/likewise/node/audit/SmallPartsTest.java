@@ -12,6 +12,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
+import dev.likewise.node.audit.Auditor.BackgroundRound;
+import dev.likewise.node.audit.CreditSum.Difference;
+import dev.likewise.node.audit.Pacer.Cancellation;
+import dev.likewise.node.audit.Pacer.CancelledException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,24 +43,24 @@ class SmallPartsTest {
 
     @Test
     void columnsAreHeldAgainstCreditsAndTheirSumAgainstPresence() {
-        CreditSum tally = new CreditSum();
-        tally.add(register(true, Credits.of(A, 1)));
-        tally.add(register(true, Credits.of(B, 2).plus(A, -1)));
-        tally.add(register(false, Credits.of(C, 1).plus(A, -1)));
+        CreditSum sum = new CreditSum();
+        sum.add(register(true, Credits.of(A, 1)));
+        sum.add(register(true, Credits.of(B, 2).plus(A, -1)));
+        sum.add(register(false, Credits.of(C, 1).plus(A, -1)));
         PnVector right = PnVector.EMPTY
                 .with(A, new PnCounter(5, 6))
                 .with(B, new PnCounter(2, 0))
                 .with(C, new PnCounter(3, 2));
-        assertThat(tally.against(right, A, Set.of())).isEmpty();
-        assertThat(tally.registers()).isEqualTo(3);
+        assertThat(sum.against(right, A, Set.of())).isEmpty();
+        assertThat(sum.registers()).isEqualTo(3);
 
         PnVector wrong = right.with(A, new PnCounter(6, 6)).with(B, new PnCounter(0, 1));
-        assertThat(tally.against(wrong, A, Set.of(B)))
+        assertThat(sum.against(wrong, A, Set.of(B)))
                 .containsExactly(
                         new Difference(Kind.OWN_COLUMN, Optional.of(A), -1, 0),
                         new Difference(Kind.DERIVED_COLUMN, Optional.of(B), 2, -1),
                         new Difference(Kind.COUNT, Optional.empty(), 2, 0));
-        assertThat(tally.against(PnVector.EMPTY, C, Set.of()))
+        assertThat(sum.against(PnVector.EMPTY, C, Set.of()))
                 .contains(
                         new Difference(Kind.FOREIGN_COLUMN, Optional.of(A), -1, 0),
                         new Difference(Kind.OWN_COLUMN, Optional.of(C), 1, 0));
@@ -81,12 +85,12 @@ class SmallPartsTest {
 
     @Test
     void auditThatIsToEndEndsAlsoInAPause() throws InterruptedException {
-        Cancellation halt = new Cancellation();
-        Pacer pacer = new Pacer(1, System::nanoTime, halt, rows -> {});
-        Thread other = new Thread(() -> halt.call("enough"));
+        Cancellation cancellation = new Cancellation();
+        Pacer pacer = new Pacer(1, System::nanoTime, cancellation, rows -> {});
+        Thread other = new Thread(() -> cancellation.cancel("enough"));
         other.start();
         assertThatThrownBy(() -> pacer.read(1_000_000))
-                .isInstanceOf(HaltedException.class)
+                .isInstanceOf(CancelledException.class)
                 .hasMessage("enough");
         other.join();
     }
@@ -126,31 +130,31 @@ class SmallPartsTest {
     }
 
     @Test
-    void ledgerKnowsEachPostOnceAndTheTimeOfTheOldestLook() {
-        DriftLedger ledger = new DriftLedger(2);
-        ledger.checked(0, List.of(POST, Subject.post("p2")), NOON);
-        ledger.checked(1, List.of(POST), NOON.plusSeconds(1));
-        assertThat(ledger.checkedAt()).isEmpty();
-        ledger.checked(ledger.rowsSlot(), List.of(), NOON.plusSeconds(2));
-        assertThat(ledger.posts()).isEqualTo(2);
-        assertThat(ledger.checkedAt()).contains(NOON);
+    void knownDriftHasEachPostOnceAndTheTimeOfTheOldestLook() {
+        KnownDrift drift = new KnownDrift(2);
+        drift.checked(0, List.of(POST, Subject.post("p2")), NOON);
+        drift.checked(1, List.of(POST), NOON.plusSeconds(1));
+        assertThat(drift.checkedAt()).isEmpty();
+        drift.checked(drift.rowsSlot(), List.of(), NOON.plusSeconds(2));
+        assertThat(drift.posts()).isEqualTo(2);
+        assertThat(drift.checkedAt()).contains(NOON);
 
-        ledger.checkedPosts(0, List.of(POST), List.of());
-        ledger.checkedPosts(1, List.of(POST), List.of());
-        assertThat(ledger.posts()).isEqualTo(1);
-        ledger.checked(0, List.of(), NOON.plusSeconds(3));
-        assertThat(ledger.posts()).isZero();
-        assertThat(ledger.checkedAt()).contains(NOON.plusSeconds(1));
+        drift.checkedPosts(0, List.of(POST), List.of());
+        drift.checkedPosts(1, List.of(POST), List.of());
+        assertThat(drift.posts()).isEqualTo(1);
+        drift.checked(0, List.of(), NOON.plusSeconds(3));
+        assertThat(drift.posts()).isZero();
+        assertThat(drift.checkedAt()).contains(NOON.plusSeconds(1));
     }
 
     @Test
-    void ledgerIsBounded() {
-        DriftLedger ledger = new DriftLedger(1);
+    void knownDriftIsBounded() {
+        KnownDrift drift = new KnownDrift(1);
         List<Subject> many = new ArrayList<>();
         for (int i = 0; i < 100_001; i++) {
             many.add(Subject.post("p" + i));
         }
-        ledger.checked(0, many, NOON);
-        assertThat(ledger.posts()).isEqualTo(100_000);
+        drift.checked(0, many, NOON);
+        assertThat(drift.posts()).isEqualTo(100_000);
     }
 }

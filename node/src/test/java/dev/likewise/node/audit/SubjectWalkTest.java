@@ -7,6 +7,7 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.audit.Pacer.Cancellation;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.ShardMoment;

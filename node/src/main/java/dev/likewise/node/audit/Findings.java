@@ -13,15 +13,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** One audit's findings while they come in. One thread writes, all may read. */
-final class AuditBook {
-    /** How many posts are told apart; beyond, they are counted as if none came twice. */
+/** The findings and the progress of one audit. Bounded. One thread writes; any thread may read. */
+final class Findings {
+    /** The most posts that are remembered. Further posts may be counted twice. */
     private static final int POSTS_MAX = 100_000;
 
     private final String id;
@@ -29,11 +30,15 @@ final class AuditBook {
     private final boolean background;
     private final Instant startedAt;
     private final int shardsAll;
+    private final int rowsSlot;
     private final List<AuditedShard> shards = new ArrayList<>();
     private final List<AuditFinding> drift = new ArrayList<>();
     private final List<AuditFinding> inFlight = new ArrayList<>();
-    private final Map<Kind, Long> findings = new EnumMap<>(Kind.class);
+    private final Map<Kind, Long> byKind = new EnumMap<>(Kind.class);
     private final Set<Subject> posts = new HashSet<>();
+    private final Map<Integer, Set<Subject>> unrepairedBySlot = new HashMap<>();
+    private final Set<Integer> unreadSlots = new HashSet<>();
+    private int unrepairedPosts;
     private long postsBeyond;
     private long repaired;
     private long inFlightAll;
@@ -45,12 +50,13 @@ final class AuditBook {
     private String detail = "";
     private Optional<Instant> finishedAt = Optional.empty();
 
-    AuditBook(String id, Audits.Request request, boolean background, Instant startedAt, int shardsAll) {
+    Findings(String id, Audits.Request request, boolean background, Instant startedAt, int shardsAll, int rowsSlot) {
         this.id = id;
         this.request = request;
         this.background = background;
         this.startedAt = startedAt;
         this.shardsAll = shardsAll;
+        this.rowsSlot = rowsSlot;
     }
 
     String id() {
@@ -89,16 +95,42 @@ final class AuditBook {
         shards.add(shard);
     }
 
-    /** Something is or was wrong. */
+    /** Adds a confirmed finding, repaired or not. */
     synchronized void drift(AuditFinding finding) {
-        findings.merge(finding.kind(), 1L, Long::sum);
+        byKind.merge(finding.kind(), 1L, Long::sum);
         finding.post().ifPresent(this::countPost);
         if (finding.repaired()) {
             repaired++;
+        } else {
+            noteUnrepaired(finding);
         }
         if (drift.size() < AuditReport.LISTED_MAX) {
             drift.add(finding);
         }
+    }
+
+    private void noteUnrepaired(AuditFinding finding) {
+        // The scan of all member rows finds stray rows. The scan of a shard finds missing ones.
+        boolean inRows = finding.kind() == Kind.MEMBER_ROW_STRAY || finding.shard() == AuditFinding.NO_SHARD;
+        int slot = inRows ? rowsSlot : finding.shard();
+        if (finding.kind() == Kind.UNREADABLE) {
+            unreadSlots.add(slot);
+        } else if (unrepairedPosts < POSTS_MAX) {
+            Set<Subject> unrepaired = unrepairedBySlot.computeIfAbsent(slot, first -> new HashSet<>());
+            if (unrepaired.add(finding.post().orElseThrow())) {
+                unrepairedPosts++;
+            }
+        }
+    }
+
+    /** The posts that stay wrong in a slot of {@link KnownDrift}. */
+    synchronized Set<Subject> unrepaired(int slot) {
+        return Set.copyOf(unrepairedBySlot.getOrDefault(slot, Set.of()));
+    }
+
+    /** Whether a slot was readable to its end. */
+    synchronized boolean isRead(int slot) {
+        return !unreadSlots.contains(slot);
     }
 
     private void countPost(Subject post) {
@@ -109,7 +141,7 @@ final class AuditBook {
         }
     }
 
-    /** Something does not fit, but nobody can tell yet whether it is wrong. */
+    /** Adds a difference that records in flight may explain. */
     synchronized void inFlight(AuditFinding finding) {
         inFlightAll++;
         if (inFlight.size() < AuditReport.LISTED_MAX) {
@@ -141,7 +173,7 @@ final class AuditBook {
                 startedAt,
                 finishedAt,
                 new Progress(phase, shardsDone, shardsAll, rows),
-                Totals.of(posts.size() + postsBeyond, findings, repaired, inFlightAll, memberRows),
+                Totals.of(posts.size() + postsBeyond, byKind, repaired, inFlightAll, memberRows),
                 shards.stream()
                         .sorted(Comparator.comparingInt(AuditedShard::shard))
                         .toList(),

@@ -13,36 +13,36 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What all audits together know of the store: slot by slot, which posts were wrong when last looked at, and when that was.
- * Each shard is a slot, and the rows of members' lists, which are not sharded, are one more. Safe for all threads.
+ * The result of all audits so far: for each slot, the wrong posts and the time of the last check. Each shard is a slot.
+ * The member rows are not sharded and form one more slot. Thread-safe.
  */
-final class DriftLedger {
-    /** Where there are more, that is bad enough; they are not counted on. */
+final class KnownDrift {
+    /** The most wrong posts that are counted in a slot. */
     private static final int POSTS_MAX = 100_000;
 
     private final List<Set<Subject>> drifted = new ArrayList<>();
     private final Instant[] checkedAt;
 
-    DriftLedger(int shards) {
+    KnownDrift(int shards) {
         checkedAt = new Instant[shards + 1];
         for (int slot = 0; slot <= shards; slot++) {
             drifted.add(new HashSet<>());
         }
     }
 
-    /** The slot of the rows of members' lists. */
+    /** The slot of the member rows. */
     int rowsSlot() {
         return checkedAt.length - 1;
     }
 
-    /** All of a slot was looked at, beginning at a time; these are wrong. */
+    /** Records a check of a whole slot that began at {@code at}. */
     synchronized void checked(int slot, Collection<Subject> wrong, Instant at) {
         drifted.get(slot).clear();
         add(slot, wrong);
         checkedAt[slot] = at;
     }
 
-    /** Some posts of a slot were looked at; of these some are wrong. */
+    /** Records a check of some posts of a slot. */
     synchronized void checkedPosts(int slot, Collection<Subject> looked, Collection<Subject> wrong) {
         drifted.get(slot).removeAll(looked);
         add(slot, wrong);
@@ -60,7 +60,7 @@ final class DriftLedger {
         return all.size();
     }
 
-    /** When the slot was looked at that was looked at longest ago; empty if one never was. */
+    /** The time of the oldest check among the slots; empty if a slot was never checked. */
     synchronized Optional<Instant> checkedAt() {
         List<Instant> times = Arrays.asList(checkedAt);
         return times.stream().allMatch(Objects::nonNull) ? Optional.of(Collections.min(times)) : Optional.empty();

@@ -31,8 +31,8 @@ import dev.likewise.node.metrics.NodeMetrics;
 import dev.likewise.node.metrics.Sources;
 import dev.likewise.node.peer.Addresses;
 import dev.likewise.node.peer.LinkLog;
-import dev.likewise.node.peer.LocalNode;
 import dev.likewise.node.peer.PeerLinks;
+import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.node.peer.PeerSettings;
 import dev.likewise.node.peer.ShardInbox;
 import dev.likewise.node.store.RocksNodeStore;
@@ -128,7 +128,13 @@ final class NodeInstance implements AutoCloseable {
         engine.whenForked(links::retireForked);
         auditor = new Auditor(
                 config.settings().audit(),
-                new AuditedNode(self, config.placement(), engine::store, engine::members, shard -> engine.views().get(shard).peers(), engine::deliver),
+                new AuditedNode(
+                        self,
+                        config.placement(),
+                        engine::store,
+                        engine::members,
+                        shard -> engine.views().get(shard).peers(),
+                        engine::deliver),
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SplittableRandom());

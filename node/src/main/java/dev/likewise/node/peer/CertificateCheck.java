@@ -1,6 +1,8 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.peer.FrameCodec.Garbled;
+import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,15 +19,18 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * Lets a connection with TLS be open only when it is known for which region of this cluster the other side's certificate speaks,
- * and lets nobody say that it is of another. Behind the decoder. On the event loop.
+ * Checks the peer's certificate. The connection becomes active only when the certificate names a region of this
+ * cluster, and the peer's {@code Hello} must name the same region. Stands behind the decoder. Event loop only.
  */
 final class CertificateCheck extends ChannelInboundHandlerAdapter {
     /** The event that says that the other side does not speak TLS. */
     static final Object WITHOUT_TLS = new Object();
 
     private static final String ALERT = "Received fatal alert: ";
-    /** Also where there is one, but of nobody whom this side names as an authority: it is not shown then. Newer JDKs say the alert first. */
+    /**
+     * The JDK's message for a missing certificate. A client also sends none if this side does not trust its authority.
+     * Newer JDKs put the alert's name in front.
+     */
     private static final String NONE_SHOWN = "Empty client certificate chain";
 
     private enum State {
@@ -43,10 +48,9 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     private String region;
 
     /**
-     * @param self whom the own certificate speaks for
-     * @param dialled whether this side has dialled
-     * @param waitMillis how long TLS may take to come about
-     * @param refused told why it has not; the connection is to be closed then
+     * @param self this node's cluster and region
+     * @param waitMillis the time limit of the handshake
+     * @param refused receives the reason if the handshake fails, and must close the connection
      */
     CertificateCheck(CertifiedRegion self, boolean dialled, int waitMillis, Consumer<String> refused) {
         this.self = self;
@@ -55,7 +59,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         this.refused = refused;
     }
 
-    /** Not passed on yet. */
+    /** Holds the event back until the handshake is over. */
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         ctx.executor()
@@ -106,7 +110,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         if (dialled) {
             refuse("the other side has " + wrong);
         } else {
-            // So that it is told.
+            // The connection must be active to send the refusal.
             ctx.fireChannelActive();
             garble(ctx, wrong);
         }
@@ -135,7 +139,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(message);
     }
 
-    /** What cannot be read as a replica is refused by the protocol. */
+    /** Accepts a malformed replica id, because the protocol refuses it later. */
     private static boolean isOf(String region, String replica) {
         try {
             return ReplicaId.parse(replica).region().equals(region);
@@ -160,7 +164,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable real = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (real instanceof SSLException) {
-            // With TLS 1.3 whoever dials learns only after its handshake that its certificate is not taken.
+            // With TLS 1.3 the client learns only after its handshake that the server rejects its certificate.
             refuse(reason(real));
         } else {
             ctx.fireExceptionCaught(cause);

@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Holds this node's wall clock against those of the peers that can be reached. Being outvoted is the only sign by which a
- * node can tell that it is the one whose clock is wrong; with one peer there is no telling, so both go on and say so.
+ * Compares this node's wall clock with the clocks of connected peers. Only a majority can show that this node's clock
+ * is the wrong one. With a single peer there is no majority, so both nodes warn and continue.
  *
- * <p>Source: the majority of agreeing clocks is Marzullo's, as in NTP, RFC 5905, section 11.2.1; reduced to "more peers agree
+ * <p>Source: Marzullo's majority of agreeing clocks, as in NTP, RFC 5905, section 11.2.1; reduced to "more peers agree
  * with each other than with this node".
  */
 final class ClockWatch {
     private static final double OFF = 0.8;
-    /** Below this it is over, so that a clock near the limit does not open and close the node again and again. */
+    /** A doubt ends below this share of the limit. It is less than {@link #OFF}, so that the verdict does not flap. */
     private static final double BACK = 0.6;
 
     private static final double AGREED = 0.2;
     private static final double MICROS_PER_MILLI = 1e3;
 
-    /** What comes of it. */
+    /** The result of a comparison. */
     enum Verdict {
-        /** No peer says otherwise. */
+        /** No peer disagrees. */
         RIGHT,
         /** Some clock is wrong, and it need not be this one. */
         DOUBTED,
@@ -39,15 +39,15 @@ final class ClockWatch {
 
     private final long limitMicros;
 
-    /** @param limitMicros how far ahead of the wall clock others are followed, {@code max-clock-drift} */
+    /** @param limitMicros the setting {@code max-clock-drift} */
     ClockWatch(long limitMicros) {
         this.limitMicros = limitMicros;
     }
 
     /**
-     * Judges by the links that are up and have been measured.
+     * Judges by the links that are up and have a measured round trip.
      *
-     * @param before what it came to the last time
+     * @param before the previous verdict
      */
     Judgement judge(Collection<PeerStatus> peers, Verdict before) {
         double limit = (before == Verdict.RIGHT ? OFF : BACK) * limitMicros;
@@ -75,7 +75,7 @@ final class ClockWatch {
                         + " from this node's: set right the one that is wrong");
     }
 
-    /** The most clocks, next to each other, of which each two agree. */
+    /** The largest group of clocks that all agree with each other. */
     private List<Clock> largestAgreement(List<Clock> sorted) {
         List<Clock> largest = List.of();
         for (int first = 0; first < sorted.size(); first++) {

@@ -1,15 +1,21 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.node.peer.FrameCodec.FrameDecoder;
+import dev.likewise.node.peer.FrameCodec.FrameEncoder;
+import dev.likewise.node.peer.FrameCodec.Garbled;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.wire.RecordScan;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -17,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection: the end of its pipeline. On the gossip event loop, except the constructor's caller for a dial. */
+/** One connection to a peer. Builds the channel's pipeline and is its last handler. Gossip event loop only. */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** What one is told who comes with a browser. */
+    /** The answer to an HTTP request. */
     private static final String NOT_HTTP = "This is the gossip port of a Likewise node. It does not speak HTTP.\n";
 
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
@@ -29,13 +35,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final String dialled;
     private final FrameDecoder decoder;
     private final FaultHandler faults;
-    private final TrafficMeter meter = new TrafficMeter();
     private long link;
     private Channel channel;
     private boolean closing;
     private boolean mute;
     private String reason = "the connection was closed by the other side";
     private long droppedFrames;
+    private long bytesIn;
+    private long bytesOut;
     private long edgesIn;
     private long edgesOut;
 
@@ -55,10 +62,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             fresh.close();
             return;
         }
-        ChannelPipeline pipeline = fresh.pipeline().addLast(meter);
+        ChannelPipeline pipeline = fresh.pipeline().addLast(new TrafficMeter());
         Optional<GossipTls> tls = table.tls();
         tls.ifPresent(with -> pipeline.addLast(isDialled() ? with.client(fresh) : with.server()));
-        pipeline.addLast(decoder, table.encoder());
+        // Frames that are written together share one flush.
+        pipeline.addLast(
+                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
+        pipeline.addLast(decoder, new FrameEncoder());
         tls.ifPresent(with -> pipeline.addLast(
                 new CertificateCheck(with.self(), isDialled(), settings.connectMillis(), this::notSecured)));
         pipeline.addLast(faults, this);
@@ -66,7 +76,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void notSecured(String why) {
         table.notSecured(this, why);
-        // Said as the protocol says it of a Hello that it refuses, so that operators see one state.
+        // The protocol uses the same prefix when it refuses a Hello, so operators see one state.
         closeNow("refused: " + why);
     }
 
@@ -91,7 +101,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** So that a person with a browser or curl sees what is wrong; the refusal in frames is not for them. */
+    /** Tells a browser or curl what is wrong. The protocol's refusal is not sent: they cannot read frames. */
     private void answerHttp() {
         ByteBuf answer = ByteBufUtil.writeUtf8(
                 channel.alloc(),
@@ -108,10 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Writes a frame with the next flush; drops it if the other side does not read, as what is not acknowledged will be
-     * sent again.
-     */
+    /** Sends a frame, or drops it if the peer does not read. Shards send unacknowledged records again. */
     void write(Frame frame) {
         if (closing || mute || channel == null) {
             return;
@@ -128,8 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             droppedFrames++;
         } else {
             edgesOut += registers(frame);
-            channel.write(frame);
-            table.written(this);
+            channel.writeAndFlush(frame);
         }
     }
 
@@ -137,14 +143,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return frame.hasRecords() ? RecordScan.countRegisters(frame.getRecords()) : 0;
     }
 
-    void flush() {
-        channel.flush();
-    }
-
     /**
-     * Closes after what was written, or when the time for that is over. Nothing more is taken from the other side.
+     * Sends the remaining output and then closes. Ignores all further input.
      *
-     * @param millis how long that may take
+     * @param millis the time limit, after which the connection closes anyway
      */
     void closeGently(long millis) {
         closing = true;
@@ -152,10 +154,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             closeNow("closed");
             return;
         }
-        // With unread bytes a plain close would reset the connection and the other side would lose the refusal: end the
-        // output, then read on and throw away until the other side ends too.
+        // A close with unread input resets the connection, and the peer loses our last frames. So end the output, and
+        // discard the input until the peer closes too.
         decoder.swallow();
-        faults.nobodyThere();
+        faults.stopWaitingForHello();
         channel.config().setAutoRead(true);
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
             if (channel instanceof DuplexChannel duplex && channel.isActive()) {
@@ -165,7 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         channel.eventLoop().schedule(() -> channel.close(), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Closes at once; the reason is what the protocol is told. */
+    /** Closes at once, and passes the reason to the protocol. */
     void closeNow(String why) {
         reason = why;
         if (channel != null) {
@@ -197,7 +199,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return channel != null && faults.faultsChanged();
     }
 
-    /** Whether this connection is done with and lives only until it is flushed. */
+    /** Whether the connection only sends its remaining output. */
     boolean isClosing() {
         return closing;
     }
@@ -214,7 +216,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         link = id;
     }
 
-    /** The dialled address, else where it came from. */
+    /** The dialled address, or the remote address of an accepted connection. */
     String address() {
         return isDialled() ? dialled : Addresses.text(channel.remoteAddress());
     }
@@ -227,18 +229,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return droppedFrames;
     }
 
-    /** Registers in records that came. */
-    long edgesIn() {
-        return edgesIn;
-    }
-
-    /** Registers in records that were written. */
-    long edgesOut() {
-        return edgesOut;
-    }
-
-    TrafficMeter meter() {
-        return meter;
+    /** What has passed so far. Outgoing bytes count from when they wait for the socket. */
+    Traffic traffic() {
+        return new Traffic(bytesIn, bytesOut, edgesIn, edgesOut);
     }
 
     /** The node at the other end, {@code region/node}; {@code null} while it is not known. */
@@ -249,5 +242,34 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public String toString() {
         return "link " + link + (isDialled() ? " to " + dialled : " from " + channel);
+    }
+
+    /** Bytes, and registers in records, each way. */
+    record Traffic(long bytesIn, long bytesOut, long edgesIn, long edgesOut) {
+        static final Traffic NONE = new Traffic(0, 0, 0, 0);
+
+        Traffic plus(Traffic other) {
+            return new Traffic(
+                    bytesIn + other.bytesIn,
+                    bytesOut + other.bytesOut,
+                    edgesIn + other.edgesIn,
+                    edgesOut + other.edgesOut);
+        }
+    }
+
+    /** Counts a connection's bytes, next to the socket. On its event loop. */
+    private final class TrafficMeter extends ChannelDuplexHandler {
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            bytesIn += ((ByteBuf) message).readableBytes();
+            ctx.fireChannelRead(message);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            bytesOut += ((ByteBuf) message).readableBytes();
+            ctx.write(message, promise);
+        }
     }
 }

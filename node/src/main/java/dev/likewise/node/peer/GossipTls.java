@@ -1,10 +1,15 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
+import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
 import dev.likewise.node.security.CertificateTerm;
 import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -16,13 +21,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * Mutual TLS between nodes: 1.3, each side with a certificate of the same authorities. Files are looked at again and again; what
- * is new holds for connections made from then on. Safe for all threads.
+ * Mutual TLS 1.3 between nodes. Both sides need a certificate from the same authorities. Changed files apply to new
+ * connections. Thread-safe.
  */
 final class GossipTls implements AutoCloseable {
     /**
-     * Longer than a ticket may live (RFC 8446, 4.6.1), for which the JDK gives none: each connection shows a certificate, and a
-     * session does not outlive it.
+     * Longer than a session ticket may live (RFC 8446, 4.6.1), so the JDK issues no tickets. Thus each connection
+     * presents a certificate, and no session is resumed after its certificate has expired.
      */
     private static final long NO_TICKETS_SECONDS = 7 * 24 * 3_600 + 1L;
 
@@ -33,25 +38,21 @@ final class GossipTls implements AutoCloseable {
     private final WatchedFiles<Contexts> contexts;
     private final WatchedFiles.Poller watch;
 
-    private GossipTls(GossipTlsFiles files) throws IOException {
+    /**
+     * Reads the files and begins to watch them. Blocks.
+     *
+     * @throws IOException if a file is unusable; the message says which, and why
+     */
+    GossipTls(GossipTlsFiles files) throws IOException {
         this.files = files;
         this.contexts = new WatchedFiles<>(files.paths(), () -> read(files));
         this.watch = new WatchedFiles.Poller("likewise-gossip-tls", files.own().checkMillis(), List.of(contexts));
     }
 
     /**
-     * Reads the files and from then on looks at them again. Blocks.
+     * Checks the files without watching them. Blocks.
      *
-     * @throws IOException if they cannot be used; one sentence says which, and why
-     */
-    static GossipTls open(GossipTlsFiles files) throws IOException {
-        return new GossipTls(files);
-    }
-
-    /**
-     * Reads the files only. Blocks.
-     *
-     * @throws IOException if one cannot be used
+     * @throws IOException if a file is unusable
      */
     static void requireUsable(GossipTlsFiles files) throws IOException {
         read(files);
@@ -88,7 +89,7 @@ final class GossipTls implements AutoCloseable {
                 .protocols("TLSv1.3")
                 .trustManager(authorities)
                 .sessionTimeout(NO_TICKETS_SECONDS)
-                // Who is there is judged by region, see CertificateCheck.
+                // CertificateCheck identifies the peer by region, not by host name.
                 .endpointIdentificationAlgorithm(null);
     }
 
@@ -101,22 +102,31 @@ final class GossipTls implements AutoCloseable {
         return contexts.current().client().newHandler(channel.alloc());
     }
 
-    /** The first handler of a connection that this side has accepted. */
-    GossipTlsDetector server() {
-        return new GossipTlsDetector(contexts.current().server());
+    /**
+     * The first handler of an accepted connection. Reports a peer without TLS, so that the peer gets a readable
+     * refusal.
+     */
+    ChannelHandler server() {
+        return new OptionalSslHandler(contexts.current().server()) {
+            @Override
+            protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
+                ctx.fireUserEventTriggered(CertificateCheck.WITHOUT_TLS);
+                return null;
+            }
+        };
     }
 
-    /** How long the certificate holds that the next connection shows. */
+    /** The validity of the current certificate. */
     CertificateTerm term() {
         return contexts.current().term();
     }
 
-    /** Why the files as they are now cannot be used; empty while they can. */
+    /** Why the files are unusable now; empty if they are usable. */
     Optional<String> trouble() {
         return contexts.trouble();
     }
 
-    /** Looks no more. */
+    /** Stops watching the files. */
     @Override
     public void close() {
         watch.close();

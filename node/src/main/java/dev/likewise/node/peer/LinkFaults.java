@@ -1,25 +1,31 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Faults.LinkFault.Direction;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The faults put on this node's links on purpose, for development and chaos modes. Safe for all threads.
+ * Faults that development and chaos modes inject into this node's links. Thread-safe.
  *
- * <p>A fault is about frames, not about sockets, and holds from the moment {@link #put} returns, for the connections there
- * are and for new ones. While anything is cut, in whatever direction, new connections to and from that node pass nothing,
- * as none could be opened over a link that works one way. When the last cut is healed, connections on which it swallowed
- * something are closed and dialled again.
+ * <p>A fault acts on frames, not on sockets. It applies to existing and new connections as soon as {@link #put}
+ * returns. During a cut in either direction a new connection passes nothing, because TCP cannot connect over a one-way
+ * link. When the last cut is healed, connections that lost frames are closed and dialled again.
  *
- * <p>A configured address that was never reached is not known to be a node's. If a node is cut under such circumstances,
- * one {@code Hello} may reach it.
+ * <p>The node behind a configured address is unknown until the first contact. So one {@code Hello} may reach that node
+ * in spite of a cut.
  */
 public final class LinkFaults {
     private final Directory directory;
@@ -28,9 +34,9 @@ public final class LinkFaults {
     private volatile Map<String, PeerFault> inForce = Map.of();
 
     /**
-     * @param directory tells what names mean
-     * @param ticks the time in milliseconds, see {@code Now}
-     * @param changed called after each change, on whatever thread made it
+     * @param directory resolves the names of peers
+     * @param ticks monotonic time in milliseconds
+     * @param changed runs after each change, on the thread that made the change
      */
     LinkFaults(Directory directory, LongSupplier ticks, Runnable changed) {
         this.directory = directory;
@@ -39,7 +45,8 @@ public final class LinkFaults {
     }
 
     /**
-     * Puts a fault on the link to a node, in place of the one before in that direction. A fault that lets all pass heals.
+     * Sets the fault on the link to a node, and replaces the previous fault in that direction. A fault without any
+     * effect heals the link.
      *
      * @param peer a replica id, {@code region/node}, a node name or a region, if it names exactly one known peer
      * @throws IllegalArgumentException if it names none or several
@@ -70,7 +77,7 @@ public final class LinkFaults {
         return shown;
     }
 
-    /** Heals what has its time over. Called with each tick. */
+    /** Removes expired faults. Runs at each tick. */
     void expire() {
         if (inForce.isEmpty()) {
             return;
@@ -101,7 +108,7 @@ public final class LinkFaults {
         return inForce.getOrDefault(node, PeerFault.NONE);
     }
 
-    /** The nodes to or from which something is cut. */
+    /** The nodes with a cut in either direction. */
     Set<String> cutNodes() {
         Map<String, PeerFault> now = inForce;
         return now.keySet().stream().filter(node -> now.get(node).isCut()).collect(Collectors.toUnmodifiableSet());
@@ -109,5 +116,171 @@ public final class LinkFaults {
 
     Directory directory() {
         return directory;
+    }
+
+    /**
+     * The faults on the link to one node.
+     *
+     * @param in the fault on incoming frames; {@link #OPEN} if none
+     * @param inUntil when that fault expires, in ticks
+     * @param out the fault on outgoing frames; {@link #OPEN} if none
+     * @param outUntil when that fault expires, in ticks
+     */
+    record PeerFault(LinkFault in, long inUntil, LinkFault out, long outUntil) {
+        /** Lets everything pass. */
+        static final LinkFault OPEN = new LinkFault(Direction.BOTH, false, 0, 0, 0, 0, 0);
+
+        /** Lets nothing pass. */
+        static final LinkFault CUT = new LinkFault(Direction.BOTH, true, 0, 0, 0, 0, 0);
+
+        static final PeerFault NONE = new PeerFault(OPEN, Long.MAX_VALUE, OPEN, Long.MAX_VALUE);
+
+        /** A copy in which a fault replaces the previous one in its direction. */
+        PeerFault with(LinkFault fault, long now) {
+            long until = fault.forMillis() == 0 ? Long.MAX_VALUE : now + fault.forMillis();
+            LinkFault put = passesAll(fault) ? OPEN : fault;
+            boolean putIn = fault.direction() != Direction.OUT;
+            boolean putOut = fault.direction() != Direction.IN;
+            return new PeerFault(
+                    putIn ? put : in, putIn ? until : inUntil, putOut ? put : out, putOut ? until : outUntil);
+        }
+
+        /** A copy without the expired faults. */
+        PeerFault at(long now) {
+            boolean inOver = now >= inUntil;
+            boolean outOver = now >= outUntil;
+            return new PeerFault(
+                    inOver ? OPEN : in,
+                    inOver ? Long.MAX_VALUE : inUntil,
+                    outOver ? OPEN : out,
+                    outOver ? Long.MAX_VALUE : outUntil);
+        }
+
+        boolean isNone() {
+            return passesAll(in) && passesAll(out);
+        }
+
+        boolean isCut() {
+            return in.cut() || out.cut();
+        }
+
+        /** For display: one fault if both directions have the same, else one for each direction. */
+        List<LinkFault> list() {
+            if (in.equals(out)) {
+                return passesAll(in) ? List.of() : List.of(in);
+            }
+            if (passesAll(in)) {
+                return List.of(directed(out, Direction.OUT));
+            }
+            LinkFault inOnly = directed(in, Direction.IN);
+            return passesAll(out) ? List.of(inOnly) : List.of(inOnly, directed(out, Direction.OUT));
+        }
+
+        private static LinkFault directed(LinkFault fault, Direction direction) {
+            return new LinkFault(
+                    direction,
+                    fault.cut(),
+                    fault.delayMillis(),
+                    fault.jitterMillis(),
+                    fault.loss(),
+                    fault.bytesPerSecond(),
+                    fault.forMillis());
+        }
+
+        static boolean passesAll(LinkFault fault) {
+            return !fault.cut()
+                    && fault.delayMillis() == 0
+                    && fault.jitterMillis() == 0
+                    && fault.loss() == 0
+                    && fault.bytesPerSecond() == 0;
+        }
+    }
+
+    /**
+     * The known nodes and their addresses. A node's name is {@code region/node}, because a fault belongs to a link and
+     * outlives an incarnation. Thread-safe.
+     */
+    static final class Directory {
+        private final String self;
+        private final Set<String> nodes = ConcurrentHashMap.newKeySet();
+        private final Map<String, String> nodesByAddress = new ConcurrentHashMap<>();
+        private final Map<SocketAddress, String> nodesBySocket = new ConcurrentHashMap<>();
+
+        Directory(ReplicaId self, MemberTable members) {
+            this.self = nodeOf(self);
+            members(members);
+        }
+
+        static String nodeOf(ReplicaId replica) {
+            return replica.region() + "/" + replica.node();
+        }
+
+        /** Adds the nodes of active members. Removes nodes whose replicas are all retired. */
+        void members(MemberTable members) {
+            members.retired().forEach(replica -> nodes.remove(nodeOf(replica)));
+            for (ReplicaId replica : members.active()) {
+                met(nodeOf(replica));
+                members.get(replica).gossip().forEach(address -> nodesByAddress.put(address, nodeOf(replica)));
+            }
+        }
+
+        /** Adds a node, unless it is this node. */
+        void met(String node) {
+            if (!node.equals(self)) {
+                nodes.add(node);
+            }
+        }
+
+        /** Remembers which node answered at a dialled address. */
+        void metAt(String node, String address, SocketAddress socket) {
+            met(node);
+            nodesByAddress.put(address, node);
+            nodesBySocket.put(socket, node);
+        }
+
+        boolean knows(String node) {
+            return nodes.contains(node);
+        }
+
+        /** The node at a dialled address; {@code null} if unknown. */
+        String at(String address, SocketAddress socket) {
+            String node = nodesByAddress.get(address);
+            return node != null ? node : nodesBySocket.get(socket);
+        }
+
+        /**
+         * The one node that a name means.
+         *
+         * @param name a replica id, {@code region/node}, a node name or a region
+         * @throws IllegalArgumentException if it means none or several
+         */
+        String resolve(String name) {
+            List<String> meant = nodes.stream()
+                    .filter(node -> names(node).anyMatch(name::equals))
+                    .sorted()
+                    .toList();
+            if (meant.size() == 1) {
+                return meant.get(0);
+            }
+            String replicaOf = name.replaceFirst("^([^/]*/[^/]*)/[^/]*$", "$1");
+            if (nodes.contains(replicaOf)) {
+                return replicaOf;
+            }
+            String known =
+                    nodes.isEmpty() ? "it knows none yet" : "its peers are " + String.join(", ", new TreeSet<>(nodes));
+            if (!meant.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "'" + name + "' is several peers of " + self + ": say which of " + String.join(", ", meant));
+            }
+            if (replicaOf.equals(self) || names(self).anyMatch(name::equals)) {
+                throw new IllegalArgumentException("'" + name + "': that is this node itself; " + known);
+            }
+            throw new IllegalArgumentException("'" + name + "' is no peer of " + self + ": " + known);
+        }
+
+        private static Stream<String> names(String node) {
+            int slash = node.indexOf('/');
+            return Stream.of(node, node.substring(0, slash), node.substring(slash + 1));
+        }
     }
 }

@@ -9,20 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators read of links. Dialling goes on for as long as a peer refuses or is away, so each reason is said once a peer,
- * and again after an hour, or when the peer was up in between. A link that comes and goes, as one that the other side ends each
- * time, is no news either. On the gossip event loop only.
+ * Logs link events without repeating them. A node keeps dialling a peer that refuses or is away, so each reason is
+ * logged once per peer. It is logged again after an hour, or after the link was up. A flapping link is logged once too.
+ * Gossip event loop only.
  */
 public final class LinkLog {
     private static final long REMIND_MILLIS = 3_600_000;
-    /** What is up again within this time has not been up for good. */
+    /** A link that comes up twice within this time is flapping. */
     private static final long STEADY_MILLIS = 10_000;
     /** Hostile peers come from many addresses. */
     private static final int REMEMBERED_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkLog.class);
 
-    private record Said(String who, String what) {}
+    private record Said(String key, String what) {}
 
     private final Predicate<String> dialled;
     private final LongSupplier ticks;
@@ -39,10 +39,10 @@ public final class LinkLog {
     }
 
     /**
-     * Remembers nothing yet.
+     * Creates the log.
      *
-     * @param dialled whether this node dials an address; all others are of peers that came from some port or other
-     * @param ticks the time in milliseconds, never going back
+     * @param dialled whether this node dials an address; other addresses are of accepted connections
+     * @param ticks monotonic time in milliseconds
      */
     public LinkLog(Predicate<String> dialled, LongSupplier ticks) {
         this.dialled = dialled;
@@ -59,7 +59,7 @@ public final class LinkLog {
                 }
             }
             case REFUSED, REFUSED_BY_PEER -> {
-                // A peer that stops is no trouble: that the link is down follows.
+                // A stopping peer needs no warning. The DOWN event follows.
                 if (!event.detail().equals(event.peer() + " stops") && isNews(event.peer(), event.detail())) {
                     LOG.warn("Link to {} {}: {}", event.peer(), event.kind(), event.detail());
                 }
@@ -85,18 +85,18 @@ public final class LinkLog {
         }
     }
 
-    /** Whether the last time that the peer came up is long enough ago that what comes now is of another kind. */
+    /** Whether the link is not flapping. */
     private boolean isSteady(String peer) {
         Long up = lastUp.get(peer);
         return up == null || ticks.getAsLong() - up >= STEADY_MILLIS;
     }
 
     private boolean isOf(Said said, String peer) {
-        return said.who().equals(who(peer));
+        return said.key().equals(key(peer));
     }
 
     private boolean isNews(String peer, String what) {
-        Said said = new Said(who(peer), what);
+        Said said = new Said(key(peer), what);
         long now = ticks.getAsLong();
         Long last = lastSaid.get(said);
         boolean news = last == null || now - last >= REMIND_MILLIS;
@@ -106,8 +106,8 @@ public final class LinkLog {
         return news;
     }
 
-    /** A replica or an address that is dialled; of other addresses the host, as the port is another each time. */
-    private String who(String peer) {
+    /** The key for a peer: its replica id, its dialled address, or else its host, because the source port changes. */
+    private String key(String peer) {
         boolean stable = peer.indexOf('/') >= 0 || dialled.test(peer);
         return stable ? peer : peer.replaceFirst(":[0-9]+$", "");
     }

@@ -1,6 +1,9 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.peer.Connection.Traffic;
+import dev.likewise.node.peer.LinkFaults.Directory;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.proto.Frame;
@@ -25,37 +28,34 @@ final class LinkTable implements LinkDriver {
     private final PeerSettings settings;
     private final EventLoop loop;
     private final Supplier<Now> clock;
-    private final Dialer dialer;
+    private final Sockets sockets;
     private final LinkFaults faults;
     private final ShardInbox inbox;
     private final SplittableRandom random;
-    private final FrameEncoder encoder = new FrameEncoder();
-    /** Those that the protocol knows of; a dial is here from the first moment. */
+    /** The connections that the protocol knows, including dials in progress. */
     private final Map<Long, Connection> links = new HashMap<>();
-    /** Those with an open socket, also while they only flush. */
+    /** The connections with an open socket, including those that are closing. */
     private final Set<Connection> open = new HashSet<>();
 
-    private final Set<Connection> unflushed = new HashSet<>();
     private final Set<Connection> paused = new HashSet<>();
     private int accepted;
     private Set<String> cutNodes = Set.of();
-    private final TrafficTotals totals = new TrafficTotals();
+
+    /** The traffic of closed connections, by node, so that the counters of a link never fall. */
+    private final Map<String, Traffic> endedTraffic = new HashMap<>();
+
+    private long endedDroppedFrames;
     private Optional<GossipTls> tls = Optional.empty();
     private Gossip gossip;
     private long closeMillis;
     private Runnable whenEmpty;
 
-    LinkTable(
-            PeerSettings settings,
-            EventLoop loop,
-            Supplier<Now> clock,
-            Dialer dialer,
-            LinkFaults faults,
-            ShardInbox inbox) {
+    LinkTable(PeerSettings settings, Supplier<Now> clock, Sockets sockets, LinkFaults faults, ShardInbox inbox) {
+
         this.settings = settings;
-        this.loop = loop;
+        this.loop = sockets.loop();
         this.clock = clock;
-        this.dialer = dialer;
+        this.sockets = sockets;
         this.faults = faults;
         this.inbox = inbox;
         this.closeMillis = settings.closeMillis();
@@ -66,7 +66,7 @@ final class LinkTable implements LinkDriver {
         gossip = protocol;
     }
 
-    /** Before the first connection. */
+    /** Switches TLS on. Call before the first connection. */
     void secure(GossipTls with) {
         tls = Optional.of(with);
     }
@@ -75,28 +75,24 @@ final class LinkTable implements LinkDriver {
         return tls;
     }
 
-    FrameEncoder encoder() {
-        return encoder;
-    }
-
     /**
      * A connection that is not open yet.
      *
      * @param dialled the address that this side dials, empty if it accepts
      */
-    Connection fresh(String dialled) {
+    Connection newConnection(String dialled) {
         FaultHandler handler = new FaultHandler(faults, random.split(), dialled, settings.writeBytesMax());
         return new Connection(this, settings, dialled, handler);
     }
 
-    // What the protocol asks for.
+    // Calls from the protocol.
 
     @Override
     public void dial(long link, String address) {
-        Connection connection = fresh(address);
+        Connection connection = newConnection(address);
         connection.link(link);
         links.put(link, connection);
-        dialer.dial(connection, address, failure -> dialFailed(link, failure));
+        sockets.dial(connection, address, failure -> dialFailed(link, failure));
     }
 
     private void dialFailed(long link, String failure) {
@@ -144,9 +140,9 @@ final class LinkTable implements LinkDriver {
         inbox.copied(why);
     }
 
-    // What connections report.
+    // Calls from connections.
 
-    /** Takes one in that came from outside, if there are not too many; it counts from its first byte, who it may be. */
+    /** Counts an accepted connection, unless there are too many. It counts before the peer is identified. */
     boolean hasRoomFor(Channel channel) {
         if (accepted >= settings.acceptedMax()) {
             return false;
@@ -156,7 +152,7 @@ final class LinkTable implements LinkDriver {
         return true;
     }
 
-    /** TLS did not come about. */
+    /** The TLS handshake failed. */
     void notSecured(Connection connection, String why) {
         inbox.note(new LinkEvent(LinkEvent.Kind.REFUSED, connection.address(), why));
     }
@@ -183,9 +179,12 @@ final class LinkTable implements LinkDriver {
     }
 
     void closed(Connection connection) {
-        unflushed.remove(connection);
         if (open.remove(connection)) {
-            totals.ended(connection, faults.directory());
+            endedDroppedFrames += connection.droppedFrames();
+            // Unknown nodes are not counted: they could make the map grow without limit.
+            if (connection.node() != null && faults.directory().knows(connection.node())) {
+                endedTraffic.merge(connection.node(), connection.traffic(), Traffic::plus);
+            }
         }
         if (links.remove(connection.link(), connection)) {
             gossip.closed(clock.get(), connection.link(), connection.reason());
@@ -195,21 +194,7 @@ final class LinkTable implements LinkDriver {
         }
     }
 
-    /** One flush for all that is written in this turn of the loop. */
-    void written(Connection connection) {
-        if (unflushed.isEmpty()) {
-            loop.execute(this::flush);
-        }
-        unflushed.add(connection);
-    }
-
-    private void flush() {
-        List<Connection> now = List.copyOf(unflushed);
-        unflushed.clear();
-        now.forEach(Connection::flush);
-    }
-
-    /** Reads no further from a peer while the writers are far behind. */
+    /** Stops reading from a peer while the writers are far behind. */
     void readComplete(Connection connection) {
         if (inbox.pendingBytes() > settings.inboxBytesMax()) {
             connection.setReading(false);
@@ -234,24 +219,24 @@ final class LinkTable implements LinkDriver {
         now.forEach(connection -> connection.setReading(true));
     }
 
-    // What the node asks for.
+    // Calls from the node.
 
-    /** Makes anew what has lost frames to a cut that is over, and dials whom a cut kept away. */
+    /** After a cut is healed, closes the connections that lost frames and dials again. */
     void faultsChanged() {
         for (Connection connection : List.copyOf(open)) {
             if (connection.faultsChanged()) {
-                connection.closeNow("a cut was healed; the connection is made anew");
+                connection.closeNow("a cut was healed; the connection is opened again");
             }
         }
         Set<String> before = cutNodes;
         cutNodes = faults.cutNodes();
         if (!cutNodes.containsAll(before)) {
-            // After the protocol has been told of the closed ones.
+            // Later, so that the protocol first learns of the closed connections.
             loop.execute(() -> gossip.redialNow(clock.get()));
         }
     }
 
-    /** Tells all peers, closes everything gently and says when the last is gone. */
+    /** Says goodbye to all peers and closes all connections gently. Runs {@code empty} after the last one. */
     void stop(long timeoutMillis, Runnable empty) {
         closeMillis = timeoutMillis;
         whenEmpty = empty;
@@ -262,21 +247,20 @@ final class LinkTable implements LinkDriver {
         }
     }
 
-    Connection get(long link) {
-        return links.get(link);
-    }
-
-    TrafficTotals totals() {
-        return totals;
+    /** The traffic of a link, plus that of earlier connections to its peer's node. */
+    Traffic traffic(long link, Optional<ReplicaId> peer) {
+        Connection connection = links.get(link);
+        Traffic now = connection == null ? Traffic.NONE : connection.traffic();
+        return peer.map(Directory::nodeOf).map(endedTraffic::get).map(now::plus).orElse(now);
     }
 
     int openConnections() {
         return open.size();
     }
 
-    /** Frames dropped because peers did not read, over all connections there ever were. */
+    /** Frames dropped since the start because peers did not read. */
     long droppedFrames() {
-        return totals.endedDroppedFrames()
+        return endedDroppedFrames
                 + open.stream().mapToLong(Connection::droppedFrames).sum();
     }
 }

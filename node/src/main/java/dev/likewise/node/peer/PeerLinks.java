@@ -1,22 +1,27 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements;
-import dev.likewise.node.config.HostPort.ListenException;
+import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.peer.LinkFaults.Directory;
 import dev.likewise.node.security.CertificateTerm;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.Gossip.LinkStatus;
+import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.ShardView;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -28,39 +33,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All links of one node, on one event loop of their own. Safe for all threads; only {@link #start} and {@link #stop} block.
+ * All links of one node. Thread-safe; {@link #start}, {@link #awaitClockCompared} and {@link #stop} block.
  *
- * <p>{@link Gossip} lives on that loop, together with every connection. Memory per peer is bounded in both directions: what
- * it does not read is dropped ({@link PeerSettings#writeBytesMax}), what writers have not taken is not read ({@link
- * PeerSettings#inboxBytesMax}). What waits for the loop itself is bounded by the windows of the shards.
+ * <p>{@link Gossip} and all connections run on one event loop. Memory is bounded in both directions. Frames that a peer
+ * does not read are dropped ({@link PeerSettings#writeBytesMax}). Reading pauses while the writers are behind ({@link
+ * PeerSettings#inboxBytesMax}). The windows of the shards bound the loop's task queue.
  */
 public final class PeerLinks implements Retirements {
     private static final int STATUS_EVERY_TICKS = 4;
     private static final long COMPLAIN_EVERY_MILLIS = 10_000;
+    private static final long RETIREMENT_WAIT_MILLIS = 5_000;
 
     private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
 
     private final PeerSettings settings;
     private final Supplier<Now> clock;
     private final GossipFactory factory;
-    private final EventLoopGroup group = Sockets.group();
-    private final EventLoop loop = group.next();
-    private final Dialer dialer;
+    private final EventLoop loop;
+    private final Sockets sockets;
     private final LinkFaults faults;
     private final LinkTable table;
     private final StatusBoard board;
-    private final PendingRetirements retirements;
+    private final LocalNode node;
     private final ClockWatch clockWatch;
     private final ShardInbox inbox;
 
     private volatile List<PeerStatus> status = List.of();
     private volatile long droppedFrames;
     private volatile int openConnections;
-    /** Opened when this node's clock has been held against those of all peers that answer. */
+    /** Opens when this node's clock has been compared with the clocks of all peers that answer. */
     private final CountDownLatch clockCompared = new CountDownLatch(1);
 
     private volatile Optional<GossipTls> tls = Optional.empty();
-    // On the loop, from start on.
+    // Event loop only, after the start.
+    private final List<PendingRetirement> retirements = new ArrayList<>();
     private Gossip gossip;
     private Channel server;
     private int tick;
@@ -68,13 +74,11 @@ public final class PeerLinks implements Retirements {
     private ClockWatch.Verdict clockVerdict = ClockWatch.Verdict.RIGHT;
 
     /**
-     * Opens nothing yet, but {@link #stop} has to be called, or a {@link #start} that fails.
+     * Opens no socket yet. The caller must call {@link #stop}, unless {@link #start} fails.
      *
-     * @param settings limits
-     * @param node whose links these are
-     * @param clock the time, on any thread
-     * @param factory makes the protocol
-     * @param inbox takes what peers send
+     * @param clock the time; called on any thread
+     * @param factory creates the protocol
+     * @param inbox receives what peers send
      */
     public PeerLinks(
             PeerSettings settings, LocalNode node, Supplier<Now> clock, GossipFactory factory, ShardInbox inbox) {
@@ -83,29 +87,29 @@ public final class PeerLinks implements Retirements {
         this.factory = factory;
         Directory directory = new Directory(node.self(), node.members().get());
         this.faults = new LinkFaults(directory, () -> clock.get().ticks(), this::faultsChanged);
-        this.dialer = new Dialer(
-                loop, Sockets.client(group, settings), settings.bind().getAddress());
-        this.table = new LinkTable(settings, loop, clock, dialer, faults, inbox);
+        this.sockets = new Sockets(settings);
+        this.loop = sockets.loop();
+        this.table = new LinkTable(settings, clock, sockets, faults, inbox);
         this.board = new StatusBoard(node, table);
         this.clockWatch = new ClockWatch(settings.maxClockDriftMicros());
         this.inbox = inbox;
-        this.retirements = new PendingRetirements(node.self(), node.members());
+        this.node = node;
     }
 
     /**
-     * Binds the address, makes the protocol and begins to accept and to dial. Once; if it fails everything is stopped.
+     * Binds the address, creates the protocol and begins to accept and dial. Call once. A failure stops everything.
      *
-     * @return where links are accepted, with the real port
-     * @throws IOException if the address cannot be bound, or what secures links cannot be used
+     * @return the bound address, with the real port
+     * @throws IOException if the address cannot be bound or a TLS file is unusable
      */
     public InetSocketAddress start() throws IOException {
         boolean started = false;
         try {
             if (settings.tls().isPresent()) {
-                tls = Optional.of(GossipTls.open(settings.tls().get()));
+                tls = Optional.of(new GossipTls(settings.tls().get()));
                 table.secure(tls.get());
             }
-            server = bind();
+            server = sockets.listen(channel -> table.newConnection("").install(channel));
             InetSocketAddress bound = (InetSocketAddress) server.localAddress();
             loop.submit(() -> open(bound)).syncUninterruptibly();
             started = true;
@@ -118,9 +122,9 @@ public final class PeerLinks implements Retirements {
     }
 
     /**
-     * Reads the files that the settings name, before anything is started. Blocks.
+     * Checks the TLS files before the node starts. Blocks.
      *
-     * @throws IOException if one cannot be used
+     * @throws IOException if a file is unusable
      */
     public static void requireKeys(PeerSettings settings) throws IOException {
         if (settings.tls().isPresent()) {
@@ -128,24 +132,14 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** How long the certificate holds that this node shows to others; empty where links are in clear. */
+    /** The validity of this node's gossip certificate; empty without TLS. */
     public Optional<CertificateTerm> certificate() {
         return tls.map(GossipTls::term);
     }
 
-    /** Why certificates or key as they are now in their files cannot be used; empty while they can. */
+    /** Why the TLS files are unusable now; empty if they are usable. */
     public Optional<String> fileTrouble() {
         return tls.flatMap(GossipTls::trouble);
-    }
-
-    private Channel bind() throws IOException {
-        ChannelFuture bound = Sockets.server(group, settings, () -> table.fresh(""))
-                .bind(settings.bind())
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new ListenException("gossip", settings.bind(), bound.cause());
-        }
-        return bound.channel();
     }
 
     private void open(InetSocketAddress bound) {
@@ -159,7 +153,7 @@ public final class PeerLinks implements Retirements {
         faults.expire();
         Now now = clock.get();
         gossip.tick(now);
-        retirements.check(gossip, now.ticks());
+        answerRetirements(now.ticks());
         if (clockCompared.getCount() > 0 || tick++ % STATUS_EVERY_TICKS == 0) {
             status = board.map(gossip.status(), now.ticks());
             judgeClock();
@@ -171,7 +165,7 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** A peer that does not answer has no say. */
+    /** A peer that was dialled in vain counts as compared. */
     private static boolean isCompared(PeerStatus peer) {
         return peer.state().equals("up")
                 ? peer.roundTripMicros() >= 0
@@ -179,11 +173,11 @@ public final class PeerLinks implements Retirements {
     }
 
     /**
-     * Waits until this node's clock was held against the clocks of all peers that answer, and {@link ShardInbox#clockJudged} was
-     * told if it is wrong. Returns at once where there are none.
+     * Waits until this node's clock has been compared with the clocks of all peers that answer. By then {@link
+     * ShardInbox#clockJudged} knows of a wrong clock. Returns at once without peers.
      *
      * @param limitMillis how long to wait for peers that neither answer nor refuse
-     * @return whether none was left
+     * @return whether the comparison ended in time
      */
     public boolean awaitClockCompared(long limitMillis) {
         try {
@@ -194,7 +188,7 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** Told and logged when it changes. */
+    /** Reports and logs the verdict when it changes. */
     private void judgeClock() {
         ClockWatch.Judgement judgement = clockWatch.judge(status, clockVerdict);
         if (judgement.verdict() == clockVerdict) {
@@ -210,10 +204,7 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /**
-     * Sends what shards have to say, in order, in one go. Never blocks and never fails: what does not reach its peer is
-     * sent again by its shard.
-     */
+    /** Sends messages of shards, in order. Never blocks and never fails: a shard repeats what does not arrive. */
     public void send(List<Effects.ShardSend> sends) {
         onLoop(() -> {
             Now now = clock.get();
@@ -228,8 +219,8 @@ public final class PeerLinks implements Retirements {
         boolean taken = onLoop(() -> {
             Now now = clock.get();
             gossip.retire(now, replica);
-            retirements.add(replica, answer, now.ticks());
-            retirements.check(gossip, now.ticks());
+            retirements.add(new PendingRetirement(replica, answer, now.ticks() + RETIREMENT_WAIT_MILLIS));
+            answerRetirements(now.ticks());
         });
         if (!taken) {
             answer.completeExceptionally(new IllegalStateException("the node stops"));
@@ -237,7 +228,24 @@ public final class PeerLinks implements Retirements {
         return answer;
     }
 
-    /** Retires a replica whose log has forked; nobody waits for it. Never blocks. */
+    /** Answers each retirement that is durable here and known to a second member, or whose wait is over. */
+    private void answerRetirements(long nowTicks) {
+        for (Iterator<PendingRetirement> all = retirements.iterator(); all.hasNext(); ) {
+            PendingRetirement one = all.next();
+            Set<ReplicaId> know = gossip.whoKnowsRetired(one.replica());
+            boolean durableHere = node.members().get().isRetired(one.replica());
+            boolean alone = node.members().get().active().stream().allMatch(node.self()::equals);
+            if (durableHere && (alone || !know.isEmpty() || nowTicks >= one.untilTicks())) {
+                one.answer().complete(new Retired(one.replica(), know, alone || !know.isEmpty()));
+                all.remove();
+            } else if (nowTicks >= one.untilTicks()) {
+                one.fail("the disk does not take it");
+                all.remove();
+            }
+        }
+    }
+
+    /** Retires a replica whose log has forked. Does not wait for the result. */
     public void retireForked(ReplicaId replica) {
         onLoop(() -> gossip.retire(clock.get(), replica));
     }
@@ -252,7 +260,7 @@ public final class PeerLinks implements Retirements {
         return droppedFrames;
     }
 
-    /** Dials whoever is not connected at once, whatever pauses they were in. */
+    /** Dials all unconnected peers at once, ignoring their backoff. */
     public void redialNow() {
         onLoop(() -> gossip.redialNow(clock.get()));
     }
@@ -281,7 +289,7 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** A bug must not end the ticks; and one that comes with each must not fill the log. */
+    /** Catches bugs, so that the ticks continue. Limits how often they are logged. */
     private void guarded(Runnable work) {
         if (gossip == null) {
             return;
@@ -298,10 +306,10 @@ public final class PeerLinks implements Retirements {
     }
 
     /**
-     * Tells all peers, writes out what is under way, closes everything and ends the threads. May be called again, and
-     * without {@link #start}.
+     * Says goodbye to all peers, sends the remaining output, closes all connections and ends the threads. May be called
+     * twice, or without {@link #start}.
      *
-     * @param timeoutMillis how long peers may take to read the last of it; some milliseconds more for the threads to end
+     * @param timeoutMillis how long peers may take to read that output; the threads need a few milliseconds more
      */
     public void stop(long timeoutMillis) {
         CompletableFuture<Void> empty = new CompletableFuture<>();
@@ -311,7 +319,7 @@ public final class PeerLinks implements Retirements {
         } catch (RejectedExecutionException e) {
             log.trace("stopped before", e);
         } catch (TimeoutException e) {
-            log.warn("peers did not read the last of it within {} ms", timeoutMillis);
+            log.warn("peers did not read the remaining output within {} ms", timeoutMillis);
         } catch (ExecutionException e) {
             log.error("closing links", e);
         } catch (InterruptedException e) {
@@ -321,8 +329,7 @@ public final class PeerLinks implements Retirements {
     }
 
     private void end(long timeoutMillis) {
-        group.shutdownGracefully(0, timeoutMillis, TimeUnit.MILLISECONDS).awaitUninterruptibly();
-        dialer.stop();
+        sockets.stop(timeoutMillis);
         tls.ifPresent(GossipTls::close);
     }
 
@@ -332,7 +339,35 @@ public final class PeerLinks implements Retirements {
             return;
         }
         server.close();
-        retirements.stop();
+        retirements.forEach(pending -> pending.fail("the node stops"));
+        retirements.clear();
         guarded(() -> table.stop(timeoutMillis, () -> empty.complete(null)));
+    }
+
+    private record PendingRetirement(ReplicaId replica, CompletableFuture<Retired> answer, long untilTicks) {
+        void fail(String why) {
+            answer.completeExceptionally(new IllegalStateException(why));
+        }
+    }
+
+    /**
+     * What links need to know of the node they belong to.
+     *
+     * @param self its replica id
+     * @param members gives the durable member table, at any time, without blocking
+     * @param views gives the durable views of all shards, by number, at any time, without blocking
+     */
+    public record LocalNode(ReplicaId self, Supplier<MemberTable> members, Supplier<List<ShardView>> views) {}
+
+    /**
+     * Creates the node's {@link Gossip}. Runs once on the event loop, after the bind and before the first connection.
+     */
+    @FunctionalInterface
+    public interface GossipFactory {
+        /**
+         * @param bound where connections are accepted, with the port that the system chose if none was given
+         * @param driver the sockets
+         */
+        Gossip create(InetSocketAddress bound, LinkDriver driver);
     }
 }

@@ -2,26 +2,33 @@ package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Limits of a node's links.
+ * Settings and limits of a node's links.
  *
- * @param bind where links are accepted; port 0 for any
- * @param tls what links are secured with; empty for plain ones
- * @param frameBytesMax the largest frame taken or sent, without its length; must hold the largest record
- * @param writeBytesMax how many bytes may wait for one peer to read; frames beyond are dropped until half of it is gone
- * @param inboxBytesMax how many bytes of peers' records may wait for the writers before connections are no longer read
- * @param acceptedMax how many accepted connections may be open; further ones are closed at once
- * @param connectMillis how long a dial may take
- * @param closeMillis how long a closed connection may take to write out what it has; when the node stops, its time limit counts
- * @param tickMillis how often the protocol is told the time; at most 100
- * @param maxClockDriftMicros how far ahead of the wall clock others are followed; near it, clocks are doubted
- * @param faultSeed where the randomness of link faults starts
+ * @param bind the listening address; port 0 for any
+ * @param tls the TLS files; empty for plain links
+ * @param frameBytesMax the largest frame, without its length field; must hold the largest record
+ * @param writeBytesMax the most bytes that wait for one peer; then frames are dropped until half is sent
+ * @param inboxBytesMax the most bytes of peers' records that wait for the writers; then reading pauses
+ * @param acceptedMax the most accepted connections; further ones are closed at once
+ * @param connectMillis the time limit of a dial
+ * @param closeMillis how long a closing connection may send its output; a stopping node uses its own limit
+ * @param tickMillis the period of the protocol's ticks; at most 100
+ * @param maxClockDriftMicros how far the hybrid clock may follow a peer ahead of the wall clock
+ * @param faultSeed the random seed of link faults
  */
 public record PeerSettings(
         InetSocketAddress bind,
@@ -60,7 +67,8 @@ public record PeerSettings(
 
     /** The settings of a node. */
     public static PeerSettings of(NodeConfig config) {
-        Optional<GossipTlsFiles> tls = config.settings().tls()
+        Optional<GossipTlsFiles> tls = config.settings()
+                .tls()
                 .gossip()
                 .map(own -> new GossipTlsFiles(
                         own,
@@ -70,10 +78,9 @@ public record PeerSettings(
     }
 
     /**
-     * The settings in production. What may wait for one peer is what the protocol may have under way, so that only a peer
-     * that does not acknowledge, or one whose resends pile up, loses frames: for each shard a window, a pull, the chunks of
-     * a snapshot and a full count lane, and one frame, but not more than 256 MiB. All peers together may keep the writers
-     * waiting with twice that.
+     * The production settings. The write buffer of a peer holds all that the protocol may have in flight, up to 256
+     * MiB: one frame, and for each shard a window, a pull, a snapshot's chunks and a full count lane. So frames are
+     * dropped only when resends pile up. The inbox of all peers together holds twice as much.
      */
     public static PeerSettings standard(
             InetSocketAddress bind, Optional<GossipTlsFiles> tls, ShardPlacement placement, ReplicaSettings replica) {
@@ -94,5 +101,61 @@ public record PeerSettings(
                 50,
                 replica.maxClockDriftMicros(),
                 0);
+    }
+
+    /**
+     * The TLS files of links.
+     *
+     * @param own this node's certificate and key, for both directions
+     * @param authorities the certificates of the trusted authorities
+     * @param self the cluster and region that the own certificate must name
+     */
+    public record GossipTlsFiles(TlsFiles own, PemFile authorities, CertifiedRegion self) {
+        List<Path> paths() {
+            return List.of(own.certificates().path(), own.key().path(), authorities.path());
+        }
+    }
+
+    /**
+     * The identity in a certificate: the URI {@code spiffe://CLUSTER/REGION} among its subject alternative names (RFC
+     * 5280, section 4.2.1.6; the form of a SPIFFE ID). Host names are not checked, because nodes move.
+     */
+    public record CertifiedRegion(String cluster, String region) {
+        private static final String SCHEME = "spiffe://";
+        /** GeneralName: uniformResourceIdentifier. */
+        private static final int URI = 6;
+
+        String uri() {
+            return start() + region;
+        }
+
+        /** How the URIs of all regions of this cluster begin. */
+        String start() {
+            return SCHEME + cluster + "/";
+        }
+
+        /** The URIs that a certificate names; empty if it cannot be understood. */
+        static List<String> uris(X509Certificate certificate) {
+            try {
+                Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+                return names == null
+                        ? List.of()
+                        : names.stream()
+                                .filter(name -> name.get(0).equals(URI))
+                                .map(name -> (String) name.get(1))
+                                .toList();
+            } catch (CertificateParsingException e) {
+                return List.of();
+            }
+        }
+
+        /** The region of this cluster that a certificate names; empty if it names none or several. */
+        Optional<String> regionOf(X509Certificate certificate) {
+            List<String> regions = uris(certificate).stream()
+                    .filter(uri -> uri.startsWith(start()))
+                    .map(uri -> uri.substring(start().length()))
+                    .toList();
+            return regions.size() == 1 ? Optional.of(regions.get(0)) : Optional.empty();
+        }
     }
 }

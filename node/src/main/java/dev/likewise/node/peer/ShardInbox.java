@@ -6,43 +6,43 @@ import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.replica.Input;
 import java.util.Optional;
 
-/** Where links hand over what came from peers. Called on the gossip event loop only; no method may throw. */
+/** Receives all that comes from peers. Called on the gossip event loop only; no method may throw. */
 public interface ShardInbox {
     /**
-     * Puts an input into a shard's mailbox; must not block and must always have room. A well-behaved peer has no more than
-     * its window per shard under way; {@link #pendingBytes} is the guard against the others.
+     * Puts an input into a shard's mailbox. Must not block or refuse. A correct peer has at most one window per shard
+     * in flight; {@link #pendingBytes} guards against other peers.
      */
     void deliver(int shard, Input input);
 
     /**
-     * Makes the table durable before this returns, then hands it to all shards as {@link Input.Members}. May block for
-     * one write, as the protocol must not answer before it; members change rarely.
+     * Makes the table durable, then passes it to all shards as {@link Input.Members}. May block for one write, because
+     * the protocol must not answer earlier. Members change rarely.
      */
     void membersChanged(MemberTable members);
 
-    /** Something for an operator: a refusal, a link up or down. Must not block. */
+    /** A link is up, down or refused. Must not block. */
     void note(LinkEvent event);
 
     /** Another node runs as this replica; see {@link LinkDriver#copied}. Must not block. */
     default void copied(String why) {}
 
     /**
-     * An address could not be reached; told after every attempt. Must not block.
+     * A dial failed. Called after every attempt. Must not block.
      *
      * @param reason in a few words
      */
     default void dialFailed(String address, String reason) {}
 
     /**
-     * More peers agree with each other on the time than with this node, or that is over. Must not block.
+     * The verdict on this node's clock has changed. Must not block.
      *
-     * @param wrong a sentence for a person; empty when it is over
+     * @param wrong a sentence for the operator if the peers outvote this node's clock, else empty
      */
     default void clockJudged(Optional<String> wrong) {}
 
     /**
-     * How many bytes of peers' records were delivered and not yet taken by a writer. While it is above {@link
-     * PeerSettings#inboxBytesMax} no connection is read. Asked after every burst of frames, so it must be cheap.
+     * The bytes of peers' records that wait for a writer. Reading pauses above {@link PeerSettings#inboxBytesMax}.
+     * Called after every burst of frames, so it must be cheap.
      */
     default long pendingBytes() {
         return 0;

@@ -2,15 +2,17 @@ package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.PeerStatus;
-import dev.likewise.node.peer.TrafficTotals.Traffic;
+import dev.likewise.node.peer.Connection.Traffic;
+import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.replication.link.Gossip.LinkStatus;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns what the protocol knows of links into what operators see. On the gossip event loop. */
+/** Builds the status of each peer for operators: link state, lag and traffic. Gossip event loop only. */
 final class StatusBoard {
     private static final double MILLIS_PER_SECOND = 1_000;
 
@@ -50,7 +52,7 @@ final class StatusBoard {
                 ageMillis = Math.max(ageMillis, histories.get(shard).ageOfAfter(has, nowTicks));
             }
         }
-        Traffic traffic = traffic(link, peer);
+        Traffic traffic = table.traffic(link.link(), peer);
         return new PeerStatus(
                 link.peer(),
                 peer.map(ReplicaId::region).orElse(""),
@@ -68,20 +70,61 @@ final class StatusBoard {
                 traffic.edgesOut());
     }
 
-    private Traffic traffic(LinkStatus link, Optional<ReplicaId> peer) {
-        Connection connection = table.get(link.link());
-        Traffic now = connection == null ? Traffic.NONE : Traffic.of(connection);
-        return peer.map(Directory::nodeOf)
-                .map(table.totals()::of)
-                .map(now::plus)
-                .orElse(now);
-    }
-
-    /** The protocol says in the reason whether it was refused, on either side. */
+    /** The reason begins with "refused" if either side refused the link. */
     private static String state(LinkStatus link) {
         if (link.up()) {
             return "up";
         }
         return link.reason().startsWith("refused") ? "refused" : "down";
+    }
+
+    /**
+     * Remembers when a shard's own log reached each length. This gives the age of the first record that a peer lacks,
+     * to within an eighth. Bounded.
+     */
+    static final class LagHistory {
+        private static final int SAMPLES = 256;
+
+        private final long[] seqs = new long[SAMPLES];
+        private final long[] ticks = new long[SAMPLES];
+        private int size;
+
+        /** The log ends with this record now. */
+        void add(long seq, long nowTicks) {
+            if (size > 0 && seqs[size - 1] >= seq) {
+                return;
+            }
+            if (size == SAMPLES) {
+                thin(nowTicks);
+            }
+            seqs[size] = seq;
+            ticks[size] = nowTicks;
+            size++;
+        }
+
+        /** Drops samples that are closer to their neighbours than an eighth of their age. Always frees a place. */
+        private void thin(long nowTicks) {
+            int kept = 1;
+            for (int i = 1; i < size - 1; i++) {
+                boolean close = ticks[i + 1] - ticks[kept - 1] <= (nowTicks - ticks[i + 1]) / 8;
+                if (!close) {
+                    copy(i, kept++);
+                }
+            }
+            copy(size - 1, kept++);
+            size = Math.min(kept, SAMPLES - 1);
+        }
+
+        private void copy(int from, int to) {
+            seqs[to] = seqs[from];
+            ticks[to] = ticks[from];
+        }
+
+        /** The age in milliseconds of the first record after {@code seq}; 0 if there is none. */
+        long ageOfAfter(long seq, long nowTicks) {
+            int found = Arrays.binarySearch(seqs, 0, size, seq + 1);
+            int first = found >= 0 ? found : -found - 1;
+            return first == size ? 0 : nowTicks - ticks[first];
+        }
     }
 }

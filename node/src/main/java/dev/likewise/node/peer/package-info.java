@@ -1,12 +1,11 @@
 /**
  * Links over TCP: the sockets under {@link dev.likewise.replication.link.Gossip}.
  *
- * <p>In reading order: {@code PeerLinks} is what the node holds; {@code LinkTable} is what {@code Gossip} drives, with a
- * {@code Connection} for each socket; {@code FrameDecoder} and {@code FrameEncoder} are the wire form; {@code LinkFaults}
- * and {@code FaultHandler} put faults on links on purpose; {@code StatusBoard} tells operators.
+ * <p>The node holds {@code PeerLinks}. {@code Gossip} drives {@code LinkTable}, which has one {@code Connection} for
+ * each socket. Incoming bytes pass {@code GossipTls}, {@code FrameCodec}, {@code CertificateCheck} and {@code
+ * FaultHandler}. {@code StatusBoard}, {@code ClockWatch} and {@code LinkLog} inform operators.
  *
- * <p>Everything but {@code PeerLinks}, {@code LinkFaults} and {@code Directory} lives on one event loop. Nothing of the
- * protocol is decided here, nothing here blocks, and what a peer can make this node hold is bounded: frames that a peer
- * does not read are dropped, as the protocol sends again what was not acknowledged.
+ * <p>All connections run on one event loop. This package makes no decision of the protocol. A peer cannot make this
+ * node hold unbounded memory.
  */
 package dev.likewise.node.peer;

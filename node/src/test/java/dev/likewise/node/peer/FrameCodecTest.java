@@ -3,6 +3,9 @@ package dev.likewise.node.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.node.peer.FrameCodec.FrameDecoder;
+import dev.likewise.node.peer.FrameCodec.FrameEncoder;
+import dev.likewise.node.peer.FrameCodec.Garbled;
 import dev.likewise.replication.proto.Ack;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Position;

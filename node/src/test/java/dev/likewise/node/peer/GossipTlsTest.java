@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
+import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
 import dev.likewise.node.security.PemFile;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.security.TestAuthority.Issued;

@@ -2,6 +2,7 @@ package dev.likewise.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.peer.StatusBoard.LagHistory;
 import org.junit.jupiter.api.Test;
 
 class LagHistoryTest {

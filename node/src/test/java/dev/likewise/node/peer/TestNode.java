@@ -8,6 +8,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.peer.PeerLinks.LocalNode;
+import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;

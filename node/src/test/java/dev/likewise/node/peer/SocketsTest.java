@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who dials can be told by the address that it listens on. */
 @Timeout(30)
-class DialerTest {
+class SocketsTest {
     /** Who accepts at {@code own} and dials a peer at {@code at} comes from there. */
     private static String seenBy(String at, String own) throws IOException {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName(at));
@@ -47,7 +47,7 @@ class DialerTest {
         "::, fd00::2, false"
     })
     void fromAnAddressOfAnotherKindItDoesNotDial(String own, String peer, boolean reaches) throws IOException {
-        assertThat(Dialer.reaches(InetAddress.getByName(own), InetAddress.getByName(peer)))
+        assertThat(Sockets.reaches(InetAddress.getByName(own), InetAddress.getByName(peer)))
                 .isEqualTo(reaches);
     }
 

@@ -1,5 +1,7 @@
 package dev.likewise.node.peer;
 
+import java.util.List;
+import dev.likewise.replication.link.GossipSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -196,7 +198,10 @@ class PeerLinksTest {
 
     @Test
     void aHundredLinksComeAndGoAndNothingIsLeft() {
-        try (TestNode eu = TestNode.start("eu/eu-1/a")) {
+        // A new peer may get the port of an earlier one. A redial of that port would make a second link to it.
+        GossipSettings noRedials =
+                new GossipSettings("test", TestNode.PLACEMENT, List.of(), 20, 60_000, 600_000, 600_000);
+        try (TestNode eu = TestNode.start("eu/eu-1/a", noRedials, TestNode.settings())) {
             for (int i = 0; i < 100; i++) {
                 try (TestNode us = TestNode.start("us/us-1/b" + i, eu.address)) {
                     await().pollInterval(1, TimeUnit.MILLISECONDS).until(() -> us.noted(Kind.UP) == 1);

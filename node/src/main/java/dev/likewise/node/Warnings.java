@@ -2,7 +2,7 @@ package dev.likewise.node;
 
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.peer.PeerLinks;
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

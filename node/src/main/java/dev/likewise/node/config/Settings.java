@@ -1,6 +1,6 @@
 package dev.likewise.node.config;
 
-import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;

@@ -1,5 +1,6 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.disk.StoreBackups.BackupNote;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;

@@ -1,5 +1,6 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.disk.TapRecovery.TapRecoveryReport;
 import dev.likewise.crdt.ReplicaId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -27,7 +27,7 @@ import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.Tls;
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,6 +1,6 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.peer.LinkFaults.Directory;
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.Gossip.LinkStatus;

@@ -2,7 +2,7 @@ package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;

@@ -1,6 +1,6 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;

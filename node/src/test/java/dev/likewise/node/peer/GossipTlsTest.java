@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
-import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.security.TestAuthority.Issued;
 import dev.likewise.node.security.TlsFiles;

@@ -1,6 +1,6 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.security.PemFile;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;

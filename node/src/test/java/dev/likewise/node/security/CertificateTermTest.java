@@ -1,5 +1,7 @@
 package dev.likewise.node.security;
 
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.security.CertificateTerm;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.WatchedFiles;

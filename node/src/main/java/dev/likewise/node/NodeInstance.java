@@ -28,7 +28,7 @@ import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.Observed;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.metrics.NodeMetrics;
-import dev.likewise.node.metrics.Sources;
+import dev.likewise.node.metrics.NodeMetrics.Sources;
 import dev.likewise.node.peer.Addresses;
 import dev.likewise.node.peer.LinkLog;
 import dev.likewise.node.peer.PeerLinks;
@@ -142,7 +142,7 @@ final class NodeInstance implements AutoCloseable {
         View view = new View();
         HttpCounters counters = new HttpCounters();
         metrics = new NodeMetrics(sources(view, counters));
-        engine.observe(metrics.turns());
+        engine.observe(metrics.steps());
         backend = new HttpBackend(
                 engine,
                 engine.reads(),

@@ -1,7 +1,7 @@
 package dev.likewise.node.config;
 
-import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;

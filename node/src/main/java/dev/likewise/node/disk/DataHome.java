@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A running node's data directory. Opens the store, creates it if the directory is empty, and checks that it belongs to this
- * node. Errors are {@link DiskException}s with a sentence for the operator.
+ * A running node's data directory. Opens the store, creates it if the directory is empty, and checks that it belongs to
+ * this node. Errors are {@link DiskException}s with a sentence for the operator.
  *
- * <p>An empty node keeps the file {@code joining} until it has its cluster's data, so that it goes on joining after a restart.
- * A founder keeps the file until it has met a peer: it may be a node that lost its disk and was started with its old command.
+ * <p>An empty node keeps the file {@code joining} until it has its cluster's data, so that it goes on joining after a
+ * restart. A founder keeps the file until it has met a peer: it may be a node that lost its disk and was started with
+ * its old command.
  */
 public final class DataHome {
     /** Left by an unfinished start, or created by the file system. */
@@ -43,7 +44,8 @@ public final class DataHome {
     /**
      * Opens the store, or creates one with a new identity. Blocks; durable on return.
      *
-     * @throws DiskException if the directory belongs to another node, or is empty and the settings do not say what to do then
+     * @throws DiskException if the directory belongs to another node, or is empty and the settings do not say what to
+     *     do then
      */
     public RocksNodeStore open() {
         if (files.isRestoring()) {

@@ -153,10 +153,11 @@ public record DataInspection(
     private static final int FILE = 5;
 
     /**
-     * The process that holds the lock on a file; −1 if the process is unknown; empty if the file is unlocked or missing.
+     * The process that holds the lock on a file; −1 if the process is unknown; empty if the file is unlocked or
+     * missing.
      *
-     * <p>Reads {@code /proc/locks} first. By the rules of POSIX, opening and closing the file would release all locks that this
-     * process has on it.
+     * <p>Reads {@code /proc/locks} first. By the rules of POSIX, opening and closing the file would release all locks
+     * that this process has on it.
      */
     static OptionalLong holder(Path file) throws IOException {
         if (!Files.exists(file)) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once a second that the data directory was not deleted or replaced. A process can write to deleted files and sync them,
- * and loses that data when it ends. The store does not notice, so this thread does.
+ * Checks once a second that the data directory was not deleted or replaced. A process can write to deleted files and
+ * sync them, and loses that data when it ends. The store does not notice, so this thread does.
  */
 public final class DataWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataWatch.class);

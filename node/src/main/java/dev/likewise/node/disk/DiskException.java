@@ -1,6 +1,9 @@
 package dev.likewise.node.disk;
 
-/** A data directory or backup is unusable, or an operation on it failed. The message is one sentence that says what to do. */
+/**
+ * A data directory or backup is unusable, or an operation on it failed. The message is one sentence that says what to
+ * do.
+ */
 public final class DiskException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final boolean diskFails;

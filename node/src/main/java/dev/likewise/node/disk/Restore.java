@@ -1,9 +1,9 @@
 package dev.likewise.node.disk;
 
-import dev.likewise.node.disk.StoreBackups.BackupNote;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.disk.StoreBackups.BackupNote;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
 import dev.likewise.node.store.StoreRefusedException;
@@ -25,12 +25,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Puts a backup, or a store that was set aside, into a data directory. The node that starts there starts over: it becomes a new
- * replica, joins its cluster and recovers the taps that only the backup has. Blocks for the disk, on one thread; throws {@link
- * DiskException}.
+ * Puts a backup, or a store that was set aside, into a data directory. The node that starts there starts over: it
+ * becomes a new replica, joins its cluster and recovers the taps that only the backup has. Blocks for the disk, on one
+ * thread; throws {@link DiskException}.
  *
- * <p>The file {@code restoring} exists from the first to the last step. It keeps nodes from starting there, and after a crash
- * the whole restore can run again.
+ * <p>The file {@code restoring} exists from the first to the last step. It keeps nodes from starting there, and after a
+ * crash the whole restore can run again.
  */
 public final class Restore {
     private static final String DB = "db";
@@ -80,7 +80,8 @@ public final class Restore {
      *
      * @param backup a directory that {@code likewise backup} made, or a store set aside
      * @param data the data directory: empty or missing
-     * @param onlyMember whether the rest of the cluster is lost: all other members are retired, and the node keeps the data
+     * @param onlyMember whether the rest of the cluster is lost: all other members are retired, and the node keeps the
+     *     data
      * @throws DiskException if {@code backup} is no backup or {@code data} is in use
      */
     public Restore(Path backup, Path data, boolean onlyMember) {

@@ -1,7 +1,7 @@
 package dev.likewise.node.disk;
 
-import dev.likewise.node.disk.TapRecovery.TapRecoveryReport;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.disk.TapRecovery.TapRecoveryReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A store that was set aside when its node started over. The static methods list and remove such stores, whether the node runs
- * or not. They block for the disk and throw {@link DiskException}.
+ * A store that was set aside when its node started over. The static methods list and remove such stores, whether the
+ * node runs or not. They block for the disk and throw {@link DiskException}.
  *
  * @param incarnation the name of its directory
  * @param replica the replica whose store it was, if known
@@ -148,7 +148,6 @@ public record SetAside(
     private static String namesOf(List<SetAside> all) {
         return all.isEmpty()
                 ? "nothing is"
-                : "there is "
-                        + all.stream().map(SetAside::incarnation).collect(Collectors.joining(", "));
+                : "there is " + all.stream().map(SetAside::incarnation).collect(Collectors.joining(", "));
     }
 }

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a replica whose disk is in doubt: the node continues as a new replica, and the old one is retired. The old store is
- * set aside and the node joins with an empty one; {@link TapRecovery} later recovers the taps that only the old store has. If
- * there is no other active member to join, the new replica keeps the store.
+ * Replaces a replica whose disk is in doubt: the node continues as a new replica, and the old one is retired. The old
+ * store is set aside and the node joins with an empty one; {@link TapRecovery} later recovers the taps that only the
+ * old store has. If there is no other active member to join, the new replica keeps the store.
  *
- * <p>The file {@code starting-over} holds the old replica, the reason and the name of the store set aside. It is written before
- * the first step and deleted after the last one. A crash in between is safe, because each step can be repeated.
+ * <p>The file {@code starting-over} holds the old replica, the reason and the name of the store set aside. It is
+ * written before the first step and deleted after the last one. A crash in between is safe, because each step can be
+ * repeated.
  */
 final class StartOver {
     private static final Logger LOG = LoggerFactory.getLogger(StartOver.class);
@@ -66,8 +67,8 @@ final class StartOver {
     }
 
     /**
-     * A new replica of a node. Its incarnation is the time and 63 random bits: people see which of two is older, and two nodes
-     * made from one disk image differ.
+     * A new replica of a node. Its incarnation is the time and 63 random bits: people see which of two is older, and
+     * two nodes made from one disk image differ.
      */
     static ReplicaId newReplica(String region, String node) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());

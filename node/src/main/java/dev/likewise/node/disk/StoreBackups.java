@@ -1,13 +1,6 @@
 package dev.likewise.node.disk;
 
 import dev.likewise.crdt.ReplicaId;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
@@ -23,8 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes backups of a store in use, each on its own thread, one at a time. Safe for all threads.
  *
- * <p>The store first copies itself inside the data directory, mostly by links to its files. Then the copy moves to the backup
- * directory, or is copied if that is another file system; a slow disk there does not slow down the store. The last file, {@link
- * BackupNote}, makes the copy a backup.
+ * <p>The store first copies itself inside the data directory, mostly by links to its files. Then the copy moves to the
+ * backup directory, or is copied if that is another file system; a slow disk there does not slow down the store. The
+ * last file, {@link BackupNote}, makes the copy a backup.
  */
 public final class StoreBackups implements Backups, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
@@ -269,57 +265,57 @@ public final class StoreBackups implements Backups, AutoCloseable {
         }
     }
 
-/**
- * The file {@code backup}, which is written last and makes a directory with a store in {@code db} a backup. Readable text: a
- * name and a value a line.
- *
- * @param cluster the cluster's name
- * @param replica the replica whose store it is
- * @param at when the backup began, by that node's clock
- */
-record BackupNote(String cluster, ReplicaId replica, Instant at) {
-    private static final String FILE = "backup";
-    private static final String TITLE = "likewise backup 1";
-    private static final String CLUSTER = "cluster";
-    private static final String REPLICA = "replica";
-    private static final String AT = "at";
-
-    /** Writes it durably; throws {@link java.io.UncheckedIOException}. */
-    void write(Path dir) {
-        new DataFiles(dir).write(FILE, List.of(TITLE, CLUSTER + " " + cluster, REPLICA + " " + replica, AT + " " + at));
-    }
-
     /**
-     * Reads it; empty if the file does not exist.
+     * The file {@code backup}, which is written last and makes a directory with a store in {@code db} a backup.
+     * Readable text: a name and a value a line.
      *
-     * @throws IllegalArgumentException if it is damaged or of another version
+     * @param cluster the cluster's name
+     * @param replica the replica whose store it is
+     * @param at when the backup began, by that node's clock
      */
-    static Optional<BackupNote> read(Path dir) {
-        return new DataFiles(dir).read(FILE).map(BackupNote::of);
-    }
+    record BackupNote(String cluster, ReplicaId replica, Instant at) {
+        private static final String FILE = "backup";
+        private static final String TITLE = "likewise backup 1";
+        private static final String CLUSTER = "cluster";
+        private static final String REPLICA = "replica";
+        private static final String AT = "at";
 
-    private static BackupNote of(List<String> lines) {
-        if (lines.isEmpty() || !lines.get(0).equals(TITLE)) {
-            throw new IllegalArgumentException(
-                    "its file '" + FILE + "' does not begin with '" + TITLE + "', so another version wrote it");
+        /** Writes it durably; throws {@link java.io.UncheckedIOException}. */
+        void write(Path dir) {
+            new DataFiles(dir)
+                    .write(FILE, List.of(TITLE, CLUSTER + " " + cluster, REPLICA + " " + replica, AT + " " + at));
         }
-        Map<String, String> values = new HashMap<>();
-        for (String line : lines.subList(1, lines.size())) {
-            int blank = line.indexOf(' ');
-            if (blank > 0) {
-                values.put(line.substring(0, blank), line.substring(blank + 1));
+
+        /**
+         * Reads it; empty if the file does not exist.
+         *
+         * @throws IllegalArgumentException if it is damaged or of another version
+         */
+        static Optional<BackupNote> read(Path dir) {
+            return new DataFiles(dir).read(FILE).map(BackupNote::of);
+        }
+
+        private static BackupNote of(List<String> lines) {
+            if (lines.isEmpty() || !lines.get(0).equals(TITLE)) {
+                throw new IllegalArgumentException(
+                        "its file '" + FILE + "' does not begin with '" + TITLE + "', so another version wrote it");
+            }
+            Map<String, String> values = new HashMap<>();
+            for (String line : lines.subList(1, lines.size())) {
+                int blank = line.indexOf(' ');
+                if (blank > 0) {
+                    values.put(line.substring(0, blank), line.substring(blank + 1));
+                }
+            }
+            if (!values.keySet().containsAll(List.of(CLUSTER, REPLICA, AT))) {
+                throw new IllegalArgumentException("its file '" + FILE + "' lacks lines");
+            }
+            try {
+                return new BackupNote(
+                        values.get(CLUSTER), ReplicaId.parse(values.get(REPLICA)), Instant.parse(values.get(AT)));
+            } catch (DateTimeParseException e) {
+                throw new IllegalArgumentException("its file '" + FILE + "' gives no time", e);
             }
         }
-        if (!values.keySet().containsAll(List.of(CLUSTER, REPLICA, AT))) {
-            throw new IllegalArgumentException("its file '" + FILE + "' lacks lines");
-        }
-        try {
-            return new BackupNote(
-                    values.get(CLUSTER), ReplicaId.parse(values.get(REPLICA)), Instant.parse(values.get(AT)));
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("its file '" + FILE + "' gives no time", e);
-        }
     }
-}
-
 }

@@ -7,8 +7,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.SerializedString;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,16 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import dev.likewise.node.api.Taps.PendingTap;
-import dev.likewise.node.engine.Engine;
-import dev.likewise.node.store.RocksNodeStore;
-import dev.likewise.replication.replica.LostTaps;
-import dev.likewise.replication.replica.Outcome.TapResult;
-import dev.likewise.replication.store.StoreException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -38,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers taps that only a store set aside has: takes them again as taps of this replica. Runs on its own thread once the
- * replica has joined, while other taps go on. A report beside the old store lists the outcome of each tap. An interrupted
- * recovery starts again from the beginning, which is harmless: a tap that was taken already changes nothing.
+ * Recovers taps that only a store set aside has: takes them again as taps of this replica. Runs on its own thread once
+ * the replica has joined, while other taps go on. A report beside the old store lists the outcome of each tap. An
+ * interrupted recovery starts again from the beginning, which is harmless: a tap that was taken already changes
+ * nothing.
  */
 public final class TapRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TapRecovery.class);
@@ -102,10 +97,7 @@ public final class TapRecovery implements AutoCloseable {
             return true;
         } catch (StoreException | IllegalStateException | UncheckedIOException | IOException e) {
             LOG.error(
-                    "recovering taps from the store of {} failed, next attempt in {} ms",
-                    incarnation,
-                    RETRY_MILLIS,
-                    e);
+                    "recovering taps from the store of {} failed, next attempt in {} ms", incarnation, RETRY_MILLIS, e);
             return false;
         }
     }
@@ -198,160 +190,159 @@ public final class TapRecovery implements AutoCloseable {
         }
     }
 
-/**
- * The outcome of a {@link TapRecovery}: {@code report.jsonl} beside the store set aside, with one JSON object a line and the
- * totals in the last line. Safe for all threads.
- */
-static final class TapRecoveryReport implements AutoCloseable {
-    private static final String FILE = "report.jsonl";
-    private static final String TAKEN = "taken";
-    private static final String REDATED = "redated";
-    private static final String SUPERSEDED = "superseded";
-    private static final String UNJUDGED = "unjudged_records";
-
-    private enum Fate {
-        /** The tap stands, with its original time. */
-        TAKEN,
-        /** The tap stands, with a later time, because a later unlike may be purged already. */
-        REDATED,
-        /** A newer tap stands. */
-        SUPERSEDED
-    }
-
-    private final Path unfinished;
-    private final Path file;
-    private final JsonGenerator out;
-    private long taken;
-    private long redated;
-    private long superseded;
-    private long unjudged;
-
-    private TapRecoveryReport(Path dir, JsonGenerator out) {
-        this.unfinished = dir.resolve(FILE + ".new");
-        this.file = dir.resolve(FILE);
-        this.out = out;
-    }
-
-    /** Begins a report on taps of {@code old} that {@code self} recovers. */
-    static TapRecoveryReport open(Path dir, ReplicaId old, ReplicaId self) throws IOException {
-        JsonGenerator out =
-                new JsonFactory().createGenerator(dir.resolve(FILE + ".new").toFile(), JsonEncoding.UTF8);
-        out.setRootValueSeparator(new SerializedString("\n"));
-        TapRecoveryReport report = new TapRecoveryReport(dir, out);
-        report.line(() -> {
-            out.writeStringField("old", old.toString());
-            out.writeStringField("new", self.toString());
-        });
-        return report;
-    }
-
     /**
-     * The totals of a complete report; empty if there is none or it is unreadable. Reads the whole file.
-     *
-     * @param dir the directory of the store set aside
+     * The outcome of a {@link TapRecovery}: {@code report.jsonl} beside the store set aside, with one JSON object a
+     * line and the totals in the last line. Safe for all threads.
      */
-    static Optional<SetAside.Report> totals(Path dir) throws IOException {
-        Path file = dir.resolve(FILE);
-        if (!Files.exists(file)) {
-            return Optional.empty();
+    static final class TapRecoveryReport implements AutoCloseable {
+        private static final String FILE = "report.jsonl";
+        private static final String TAKEN = "taken";
+        private static final String REDATED = "redated";
+        private static final String SUPERSEDED = "superseded";
+        private static final String UNJUDGED = "unjudged_records";
+
+        private enum Fate {
+            /** The tap stands, with its original time. */
+            TAKEN,
+            /** The tap stands, with a later time, because a later unlike may be purged already. */
+            REDATED,
+            /** A newer tap stands. */
+            SUPERSEDED
         }
-        Map<String, String> totals = new HashMap<>();
-        try (JsonParser in = new JsonFactory().createParser(file.toFile())) {
-            while (in.nextToken() != null) {
-                if (in.currentToken().isScalarValue()) {
-                    totals.put(in.currentName(), in.getText());
-                }
+
+        private final Path unfinished;
+        private final Path file;
+        private final JsonGenerator out;
+        private long taken;
+        private long redated;
+        private long superseded;
+        private long unjudged;
+
+        private TapRecoveryReport(Path dir, JsonGenerator out) {
+            this.unfinished = dir.resolve(FILE + ".new");
+            this.file = dir.resolve(FILE);
+            this.out = out;
+        }
+
+        /** Begins a report on taps of {@code old} that {@code self} recovers. */
+        static TapRecoveryReport open(Path dir, ReplicaId old, ReplicaId self) throws IOException {
+            JsonGenerator out =
+                    new JsonFactory().createGenerator(dir.resolve(FILE + ".new").toFile(), JsonEncoding.UTF8);
+            out.setRootValueSeparator(new SerializedString("\n"));
+            TapRecoveryReport report = new TapRecoveryReport(dir, out);
+            report.line(() -> {
+                out.writeStringField("old", old.toString());
+                out.writeStringField("new", self.toString());
+            });
+            return report;
+        }
+
+        /**
+         * The totals of a complete report; empty if there is none or it is unreadable. Reads the whole file.
+         *
+         * @param dir the directory of the store set aside
+         */
+        static Optional<SetAside.Report> totals(Path dir) throws IOException {
+            Path file = dir.resolve(FILE);
+            if (!Files.exists(file)) {
+                return Optional.empty();
             }
-            return Optional.of(new SetAside.Report(
-                    file,
-                    totals.getOrDefault("new", ""),
-                    Long.parseLong(totals.get(TAKEN)),
-                    Long.parseLong(totals.get(REDATED)),
-                    Long.parseLong(totals.get(SUPERSEDED)),
-                    Long.parseLong(totals.get(UNJUDGED))));
-        } catch (JsonProcessingException | NumberFormatException e) {
-            return Optional.empty();
+            Map<String, String> totals = new HashMap<>();
+            try (JsonParser in = new JsonFactory().createParser(file.toFile())) {
+                while (in.nextToken() != null) {
+                    if (in.currentToken().isScalarValue()) {
+                        totals.put(in.currentName(), in.getText());
+                    }
+                }
+                return Optional.of(new SetAside.Report(
+                        file,
+                        totals.getOrDefault("new", ""),
+                        Long.parseLong(totals.get(TAKEN)),
+                        Long.parseLong(totals.get(REDATED)),
+                        Long.parseLong(totals.get(SUPERSEDED)),
+                        Long.parseLong(totals.get(UNJUDGED))));
+            } catch (JsonProcessingException | NumberFormatException e) {
+                return Optional.empty();
+            }
         }
-    }
 
-    /** Adds a tap that its shard has answered. */
-    synchronized void taken(LostTaps.Tap tap, TapResult result) {
-        if (out.isClosed()) {
-            // The recovery was interrupted, and this answer came late. The next attempt writes a new report.
-            return;
-        }
-        Fate fate = fate(tap, result);
-        switch (fate) {
-            case TAKEN -> taken++;
-            case REDATED -> redated++;
-            case SUPERSEDED -> superseded++;
-        }
-        line(() -> {
-            out.writeStringField("fate", fate.name().toLowerCase(Locale.ROOT));
-            out.writeNumberField("relation", tap.key().subject().relation());
-            out.writeStringField("subject", tap.key().subject().id());
-            out.writeStringField("member", tap.key().member());
-            out.writeBooleanField("present", tap.present());
-            out.writeStringField("version", tap.stamp().toString());
-            out.writeStringField("stands", result.register().stamp().toString());
-        });
-    }
-
-    private static Fate fate(LostTaps.Tap tap, TapResult result) {
-        if (result.kind() == TapResult.Kind.SUPERSEDED || result.kind() == TapResult.Kind.CLOCK_REFUSED) {
-            return Fate.SUPERSEDED;
-        }
-        return result.register().stamp().time().equals(tap.stamp().time()) ? Fate.TAKEN : Fate.REDATED;
-    }
-
-    /** Adds records that could not be compared, so taps in them may be lost. */
-    synchronized void unjudged(int shard, List<LostTaps.Unjudged> records) {
-        for (LostTaps.Unjudged gap : records) {
-            unjudged += gap.last() - gap.first() + 1;
+        /** Adds a tap that its shard has answered. */
+        synchronized void taken(LostTaps.Tap tap, TapResult result) {
+            if (out.isClosed()) {
+                // The recovery was interrupted, and this answer came late. The next attempt writes a new report.
+                return;
+            }
+            Fate fate = fate(tap, result);
+            switch (fate) {
+                case TAKEN -> taken++;
+                case REDATED -> redated++;
+                case SUPERSEDED -> superseded++;
+            }
             line(() -> {
-                out.writeStringField("fate", "unjudged");
-                out.writeNumberField("shard", shard);
-                out.writeStringField("origin", gap.origin().toString());
-                out.writeNumberField("first", gap.first());
-                out.writeNumberField("last", gap.last());
+                out.writeStringField("fate", fate.name().toLowerCase(Locale.ROOT));
+                out.writeNumberField("relation", tap.key().subject().relation());
+                out.writeStringField("subject", tap.key().subject().id());
+                out.writeStringField("member", tap.key().member());
+                out.writeBooleanField("present", tap.present());
+                out.writeStringField("version", tap.stamp().toString());
+                out.writeStringField("stands", result.register().stamp().toString());
             });
         }
-    }
 
-    /** Completes the report, durably; returns the totals as a sentence. */
-    synchronized String finish() throws IOException {
-        line(() -> {
-            out.writeNumberField(TAKEN, taken);
-            out.writeNumberField(REDATED, redated);
-            out.writeNumberField(SUPERSEDED, superseded);
-            out.writeNumberField(UNJUDGED, unjudged);
-        });
-        out.writeRaw('\n');
-        out.close();
-        Trees.force(unfinished);
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        return taken + " taps taken, " + redated + " with a later time, " + superseded + " superseded, " + unjudged
-                + " records that could not be judged; see " + file;
-    }
+        private static Fate fate(LostTaps.Tap tap, TapResult result) {
+            if (result.kind() == TapResult.Kind.SUPERSEDED || result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+                return Fate.SUPERSEDED;
+            }
+            return result.register().stamp().time().equals(tap.stamp().time()) ? Fate.TAKEN : Fate.REDATED;
+        }
 
-    private interface Fields {
-        void write() throws IOException;
-    }
+        /** Adds records that could not be compared, so taps in them may be lost. */
+        synchronized void unjudged(int shard, List<LostTaps.Unjudged> records) {
+            for (LostTaps.Unjudged gap : records) {
+                unjudged += gap.last() - gap.first() + 1;
+                line(() -> {
+                    out.writeStringField("fate", "unjudged");
+                    out.writeNumberField("shard", shard);
+                    out.writeStringField("origin", gap.origin().toString());
+                    out.writeNumberField("first", gap.first());
+                    out.writeNumberField("last", gap.last());
+                });
+            }
+        }
 
-    private void line(Fields fields) {
-        try {
-            out.writeStartObject();
-            fields.write();
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        /** Completes the report, durably; returns the totals as a sentence. */
+        synchronized String finish() throws IOException {
+            line(() -> {
+                out.writeNumberField(TAKEN, taken);
+                out.writeNumberField(REDATED, redated);
+                out.writeNumberField(SUPERSEDED, superseded);
+                out.writeNumberField(UNJUDGED, unjudged);
+            });
+            out.writeRaw('\n');
+            out.close();
+            Trees.force(unfinished);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            return taken + " taps taken, " + redated + " with a later time, " + superseded + " superseded, " + unjudged
+                    + " records that could not be judged; see " + file;
+        }
+
+        private interface Fields {
+            void write() throws IOException;
+        }
+
+        private void line(Fields fields) {
+            try {
+                out.writeStartObject();
+                fields.write();
+                out.writeEndObject();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            out.close();
         }
     }
-
-    @Override
-    public void close() throws IOException {
-        out.close();
-    }
-}
-
 }

@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The figures of one scrape, while they are written down. One thread. */
+/** Collects the metrics of one scrape. One thread. */
 final class MetricWriter {
     private static final String TOTAL = "_total";
     private static final String INFO = "_info";
 
     private final List<Supplier<MetricSnapshot>> families = new ArrayList<>();
 
-    /** What may rise and fall. */
+    /** Adds a metric that may rise and fall. */
     Gauge gauge(String name, String help) {
         Gauge gauge = new Gauge(GaugeSnapshot.builder().name(name).help(help));
         families.add(gauge.family::build);
@@ -27,7 +27,7 @@ final class MetricWriter {
     }
 
     /**
-     * What only rises.
+     * Adds a metric that only rises.
      *
      * @param name ends with {@code _total}
      */
@@ -39,10 +39,10 @@ final class MetricWriter {
     }
 
     /**
-     * What never changes, as labels of a one.
+     * Adds constant facts, as labels of the value 1.
      *
      * @param name ends with {@code _info}
-     * @param labels names and values in turn
+     * @param labels alternating names and values
      */
     void info(String name, String help, String... labels) {
         families.add(InfoSnapshot.builder()
@@ -60,14 +60,14 @@ final class MetricWriter {
         return name.substring(0, name.length() - suffix.length());
     }
 
-    /** All of it. */
+    /** All metrics that were added. */
     List<MetricSnapshot> snapshots() {
         return families.stream().map(Supplier::get).toList();
     }
 
     /** A family of gauges. */
     record Gauge(GaugeSnapshot.Builder family) {
-        /** @param labels names and values in turn */
+        /** @param labels alternating names and values */
         Gauge is(Number value, String... labels) {
             family.dataPoint(GaugeDataPointSnapshot.builder()
                     .value(value.doubleValue())
@@ -79,7 +79,7 @@ final class MetricWriter {
 
     /** A family of counters. */
     record Counter(CounterSnapshot.Builder family) {
-        /** @param labels names and values in turn */
+        /** @param labels alternating names and values */
         Counter is(Number value, String... labels) {
             family.dataPoint(CounterDataPointSnapshot.builder()
                     .value(value.doubleValue())

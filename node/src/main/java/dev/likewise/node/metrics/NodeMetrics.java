@@ -1,11 +1,20 @@
 package dev.likewise.node.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.RequestObserver;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.store.RocksNodeStore;
+import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -19,8 +28,17 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** All metrics of one node. Safe for all threads; ends with {@link #close}. */
 public final class NodeMetrics implements Scraper, AutoCloseable {
@@ -30,30 +48,30 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final TurnTimers turns;
+    private final StepTimers steps;
     private final RequestTimers requests;
 
-    /** Metrics of these; nothing is read before the first scrape. */
+    /** Registers all metrics. Their values are read at each scrape. */
     public NodeMetrics(Sources sources) {
-        // Named against Prometheus' conventions; processorTime() says the same.
+        // These names break the conventions of Prometheus. processorTime() exports the same values.
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
         registry.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
-        turns = new TurnTimers(registry);
+        steps = new StepTimers(registry);
         requests = new RequestTimers(registry, sources.counters().sheds());
-        List<MetricSource> all = List.of(
-                new TrafficFigures(
-                        sources.counters(),
-                        sources.engine().counters(),
-                        sources.engine().hotPosts()),
-                new ReplicaFigures(sources.view(), sources.engine()),
-                new LinkFigures(sources.view(), sources.wallMicros()),
-                new AuditFigures(sources.audits(), sources.auditEveryMillis(), sources.clock()),
-                new StoreFigures(sources.store(), sources.dir(), sources.logBytesMax()),
-                new UpkeepFigures(sources));
+        TrafficMetrics traffic = new TrafficMetrics(
+                sources.counters(),
+                sources.engine().counters(),
+                sources.engine().hotPosts());
+        ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.engine());
+        LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
+        UpkeepMetrics upkeep = new UpkeepMetrics(sources);
         registry.getPrometheusRegistry().register((MultiCollector) () -> {
-            MetricWriter sheet = new MetricWriter();
-            all.forEach(figures -> figures.write(sheet));
-            return new MetricSnapshots(sheet.snapshots());
+            MetricWriter out = new MetricWriter();
+            traffic.write(out);
+            replica.write(out);
+            links.write(out);
+            upkeep.write(out);
+            return new MetricSnapshots(out.snapshots());
         });
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -65,7 +83,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
         collections.bindTo(registry);
     }
 
-    /** Of all, the steadiest figure on a busy machine: what one tap costs is its rate divided by that of taps. */
+    /** CPU time is the steadiest measure on a busy machine. Its rate divided by the tap rate is the cost of a tap. */
     private void processorTime() {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             FunctionCounter.builder("process.cpu.seconds", system, bean -> bean.getProcessCpuTime() / NANOS_PER_SECOND)
@@ -77,14 +95,14 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
                 .register(registry);
     }
 
-    /** To be told of every answer. */
+    /** The observer that times HTTP requests. */
     public RequestObserver requests() {
         return requests;
     }
 
-    /** To be told how long turns take. */
-    public StepObserver turns() {
-        return turns;
+    /** The observer that times commits and syncs. */
+    public StepObserver steps() {
+        return steps;
     }
 
     @Override
@@ -96,5 +114,74 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
     public void close() {
         collections.close();
         registry.close();
+    }
+
+    /**
+     * The parts of a node that a scrape reads.
+     *
+     * @param auditEveryMillis how often the whole store is audited; 0 for never
+     * @param store the current store
+     * @param dir the data directory
+     * @param logBytesMax the size limit of all logs together
+     * @param certificates the certificates that this node presents
+     * @param unusableFiles how many sets of changed key or certificate files are unusable
+     * @param backedUp the time of the newest backup; empty before the first
+     * @param wallMicros the wall clock that stamps use
+     * @param clock the clock for all other times
+     */
+    public record Sources(
+            NodeView view,
+            Engine engine,
+            HttpCounters counters,
+            Audits audits,
+            long auditEveryMillis,
+            Supplier<RocksNodeStore> store,
+            Path dir,
+            LongSupplier logBytesMax,
+            Supplier<List<CertificateTerm>> certificates,
+            IntSupplier unusableFiles,
+            Supplier<Optional<Instant>> backedUp,
+            LongSupplier wallMicros,
+            Clock clock) {}
+
+    /** How long commits and syncs take, and how many taps share a commit. Safe for all threads. */
+    private static final class StepTimers implements StepObserver {
+        private static final double[] TAPS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000};
+
+        private final Timer commits;
+        private final Timer syncs;
+        private final DistributionSummary taps;
+
+        StepTimers(MeterRegistry registry) {
+            commits = timer(
+                            "likewise.commit.duration",
+                            "Duration of one step's write to the store, for all its shards.")
+                    .register(registry);
+            syncs = timer("likewise.sync.duration", "Duration of a sync, which makes writes durable.")
+                    .register(registry);
+            taps = DistributionSummary.builder("likewise.commit.taps")
+                    .description("How many taps share a write.")
+                    .serviceLevelObjectives(TAPS)
+                    .register(registry);
+        }
+
+        private static Timer.Builder timer(String name, String description) {
+            Duration[] bounds = LongStream.of(
+                            50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 1_000_000)
+                    .mapToObj(micros -> Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros)))
+                    .toArray(Duration[]::new);
+            return Timer.builder(name).description(description).serviceLevelObjectives(bounds);
+        }
+
+        @Override
+        public void committed(long nanos, int count) {
+            commits.record(nanos, TimeUnit.NANOSECONDS);
+            taps.record(count);
+        }
+
+        @Override
+        public void synced(long nanos) {
+            syncs.record(nanos, TimeUnit.NANOSECONDS);
+        }
     }
 }

@@ -16,22 +16,21 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * How long requests take, by route, method and status. A timer is made with the first answer of its kind and found without
- * allocation from then on. Routes are those of the tables, methods those of {@link #METHODS}, statuses those of {@link
- * Status}: clients cannot make more. Safe for all threads.
+ * Times requests by route, method and status. The first answer of a kind creates its timer; later answers find it
+ * without allocation. Routes, methods and statuses are fixed sets, so clients cannot add timers. Thread-safe.
  */
 final class RequestTimers implements RequestObserver {
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.OPTIONS);
     private static final String OTHER = "other";
-    /** 50 and 100 ms are what the error budgets go by. */
+    /** The error budgets need the bounds of 50 and 100 ms. */
     private static final Duration[] BOUNDS = LongStream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)
             .mapToObj(Duration::ofMillis)
             .toArray(Duration[]::new);
 
     private final MeterRegistry registry;
     private final ReasonCounters<ShedReason> sheds;
-    /** By route, then by method, that of all others last. */
+    /** Timers by route, then by the method's index in {@link #METHODS}. Other methods share the last index. */
     private final Map<String, List<Map<Status, Timer>>> routes = new ConcurrentHashMap<>();
 
     RequestTimers(MeterRegistry registry, ReasonCounters<ShedReason> sheds) {
@@ -61,11 +60,10 @@ final class RequestTimers implements RequestObserver {
                 .toList();
     }
 
-    /** Of one name and labels the registry makes one only. */
+    /** Threads may race here: the registry returns the same timer for the same name and labels. */
     private Timer timer(String route, String method, Status status) {
         return Timer.builder("likewise.http.request.duration")
-                .description(
-                        "How long answers take once all of the request is there; of those that go on, until they begin.")
+                .description("Time from the end of a request to its answer, or to the start of a stream.")
                 .tags("route", route, "method", method, "status", Integer.toString(status.code()))
                 .serviceLevelObjectives(BOUNDS)
                 .register(registry);

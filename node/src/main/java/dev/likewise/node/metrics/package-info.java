@@ -1,7 +1,7 @@
 /**
- * What a node shows of itself to Prometheus. It only observes: it reads what the other packages count, once a scrape, and is
- * told how long things take. Nothing depends on it but what starts a node. Everything of a node may come in, nothing goes out.
+ * The node's Prometheus metrics. {@code NodeMetrics} reads the counters of other packages at each scrape, and receives
+ * durations through observers. Only the code that starts a node depends on this package.
  *
- * <p>Labels are bounded: by this node's own tables, by members, by enums. No label holds a post or a user.
+ * <p>Label values come from routes, members and enums, so their number is bounded. No label holds a post or a user.
  */
 package dev.likewise.node.metrics;

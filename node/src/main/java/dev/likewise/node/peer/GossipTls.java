@@ -2,8 +2,8 @@ package dev.likewise.node.peer;
 
 import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
-import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.TlsKeyPair;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;

@@ -2,8 +2,8 @@ package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;

@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 /**
  * Logs unexpected exceptions without their messages.
  *
- * <p>The JDK and libraries quote the input that they reject ({@code For input string: "…"}). That input may be a user id or a
- * token, which the log never holds at INFO and above. So the log gets the classes and frames of an exception and its causes.
- * At DEBUG it gets the whole exception. The node's own exceptions, like {@code StoreException}, hold no such data: log them
- * as they are.
+ * <p>The JDK and libraries quote the input that they reject ({@code For input string: "…"}). That input may be a user
+ * id or a token, which the log never holds at INFO and above. So the log gets the classes and frames of an exception
+ * and its causes. At DEBUG it gets the whole exception. The node's own exceptions, like {@code StoreException}, hold no
+ * such data: log them as they are.
  */
 public final class SafeLog {
     private SafeLog() {}

@@ -10,7 +10,6 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -27,50 +26,52 @@ public record TlsFiles(PemFile certificates, PemFile key, long checkMillis) {
         return List.of(certificates.path(), key.path());
     }
 
-/**
- * A PEM file that a setting names.
- *
- * @param setting the setting's name, for error messages
- * @param path where the file is
- */
-public record PemFile(String setting, Path path) {
     /**
-     * The file's bytes. Blocks.
+     * A PEM file that a setting names.
      *
-     * @throws IOException if the file is unreadable
+     * @param setting the setting's name, for error messages
+     * @param path where the file is
      */
-    byte[] bytes() throws IOException {
-        try {
-            return Files.readAllBytes(path);
-        } catch (IOException e) {
-            String why = e instanceof NoSuchFileException ? "is not there" : "cannot be read";
-            throw wrong(why, "a file in PEM that this process may read", e);
-        }
-    }
-
-    /**
-     * All certificates in the file, at least one. Blocks.
-     *
-     * @param expected what the file should hold, for the error message
-     * @throws IOException if the file has no certificate or an unreadable one
-     */
-    public X509Certificate[] certificates(String expected) throws IOException {
-        try {
-            Collection<? extends Certificate> all =
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes()));
-            if (all.isEmpty()) {
-                throw wrong("has no certificate", expected, null);
+    public record PemFile(String setting, Path path) {
+        /**
+         * The file's bytes. Blocks.
+         *
+         * @throws IOException if the file is unreadable
+         */
+        byte[] bytes() throws IOException {
+            try {
+                return Files.readAllBytes(path);
+            } catch (IOException e) {
+                String why = e instanceof NoSuchFileException ? "is not there" : "cannot be read";
+                throw wrong(why, "a file in PEM that this process may read", e);
             }
-            return all.toArray(new X509Certificate[0]);
-        } catch (GeneralSecurityException e) {
-            throw wrong("cannot be understood", expected, e);
+        }
+
+        /**
+         * All certificates in the file, at least one. Blocks.
+         *
+         * @param expected what the file should hold, for the error message
+         * @throws IOException if the file has no certificate or an unreadable one
+         */
+        public X509Certificate[] certificates(String expected) throws IOException {
+            try {
+                Collection<? extends Certificate> all =
+                        CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes()));
+                if (all.isEmpty()) {
+                    throw wrong("has no certificate", expected, null);
+                }
+                return all.toArray(new X509Certificate[0]);
+            } catch (GeneralSecurityException e) {
+                throw wrong("cannot be understood", expected, e);
+            }
+        }
+
+        /**
+         * An exception with one sentence: the setting, the file, the fault and what was expected. {@code cause} may be
+         * null.
+         */
+        public IOException wrong(String wrong, String expected, Throwable cause) {
+            return new IOException(setting + ": " + path + " " + wrong + " (expected: " + expected + ")", cause);
         }
     }
-
-    /** An exception with one sentence: the setting, the file, the fault and what was expected. {@code cause} may be null. */
-    public IOException wrong(String wrong, String expected, Throwable cause) {
-        return new IOException(setting + ": " + path + " " + wrong + " (expected: " + expected + ")", cause);
-    }
-}
-
 }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value made from files, and made again when a file changes. While new content is unusable the old value stays: a half-written
- * key file must not lock out all users.
+ * A value made from files, and made again when a file changes. While new content is unusable the old value stays: a
+ * half-written key file must not lock out all users.
  *
  * @param <T> the value
  */
@@ -37,7 +37,10 @@ public final class WatchedFiles<T> {
 
     private final List<Path> files;
     private final Maker<T> maker;
-    /** What the current value was made from. Compared whole, because tools can replace a file and keep its time and size. */
+    /**
+     * What the current value was made from. Compared whole, because tools can replace a file and keep its time and
+     * size.
+     */
     private List<ByteBuffer> contents;
     /** Why the files are unusable now; empty if they are usable. */
     private volatile String trouble = "";

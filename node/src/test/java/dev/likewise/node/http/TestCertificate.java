@@ -1,7 +1,7 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

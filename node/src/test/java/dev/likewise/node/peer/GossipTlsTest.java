@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
-import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.security.TestAuthority.Issued;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
 import io.netty.util.LeakPresenceDetector;

@@ -1,7 +1,5 @@
 package dev.likewise.node.peer;
 
-import java.util.List;
-import dev.likewise.replication.link.GossipSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -1,8 +1,8 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TestAuthority;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.node.security.TlsKeyPair;
 import java.io.IOException;
 import java.nio.file.Path;

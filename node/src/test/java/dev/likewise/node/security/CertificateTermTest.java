@@ -1,9 +1,9 @@
 package dev.likewise.node.security;
 
-import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
-import dev.likewise.node.security.TlsFiles.PemFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.security.TlsFiles.PemFile;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.likewise.node.metrics;
 
-import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
@@ -12,37 +12,33 @@ import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.util.List;
 
-/** What clients do, and what they are pushed. */
-final class TrafficFigures implements MetricSource {
+/** Metrics of clients: taps, refusals, live counts, caches and hot posts. */
+final class TrafficMetrics {
     private static final int RANKS = 10;
 
     private final HttpCounters counters;
     private final EngineCounters engine;
     private final HotPosts hot;
 
-    TrafficFigures(HttpCounters counters, EngineCounters engine, HotPosts hot) {
+    TrafficMetrics(HttpCounters counters, EngineCounters engine, HotPosts hot) {
         this.counters = counters;
         this.engine = engine;
         this.hot = hot;
     }
 
-    @Override
-    public void write(MetricWriter sheet) {
-        taps(sheet);
-        sheds(sheet);
-        refused(sheet);
-        live(sheet);
-        caches(sheet);
-        hotPosts(sheet);
-        sheet.counter(
-                        "likewise_toggles_total",
-                        "Taps that changed what the same user had tapped on the same post before.")
+    void write(MetricWriter out) {
+        taps(out);
+        sheds(out);
+        refused(out);
+        live(out);
+        caches(out);
+        hotPosts(out);
+        out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
                 .is(engine.toggles());
     }
 
-    private void taps(MetricWriter sheet) {
-        MetricWriter.Counter taps = sheet.counter(
-                "likewise_taps_total", "Likes and unlikes, by the way they came and what became of them.");
+    private void taps(MetricWriter out) {
+        MetricWriter.Counter taps = out.counter("likewise_taps_total", "Likes and unlikes, by transport and outcome.");
         for (Via via : Via.values()) {
             for (Outcome outcome : Outcome.values()) {
                 taps.is(count(via, true, outcome), labels(via, "like", outcome));
@@ -59,40 +55,37 @@ final class TrafficFigures implements MetricSource {
         return new String[] {"via", via.label(), "action", action, "outcome", outcome.label()};
     }
 
-    private void sheds(MetricWriter sheet) {
-        MetricWriter.Counter sheds = sheet.counter(
-                "likewise_shed_total",
-                "Requests, messages and lines that were turned away and would have been taken at another moment.");
+    private void sheds(MetricWriter out) {
+        MetricWriter.Counter sheds = out.counter(
+                "likewise_shed_total", "Requests, messages and lines that were refused for a temporary reason.");
         for (ShedReason reason : ShedReason.values()) {
             sheds.is(counters.sheds().get(reason), "reason", reason.label());
         }
     }
 
-    private void refused(MetricWriter sheet) {
-        MetricWriter.Counter refused = sheet.counter(
-                "likewise_tokens_refused_total",
-                "Requests and messages that were refused for their token, by what is wrong with it.");
+    private void refused(MetricWriter out) {
+        MetricWriter.Counter refused = out.counter(
+                "likewise_tokens_refused_total", "Requests and messages that were refused for their token, by reason.");
         for (TokenFault fault : TokenFault.values()) {
             refused.is(counters.refused().get(fault), "reason", fault.label());
         }
     }
 
-    private void live(MetricWriter sheet) {
+    private void live(MetricWriter out) {
         LiveCounters live = counters.live();
-        sheet.gauge("likewise_live_sockets", "WebSockets that are open.").is(live.sockets());
-        sheet.gauge("likewise_live_streams", "Clients that are sent events of counts.")
-                .is(live.streams());
-        sheet.counter("likewise_live_pushes_total", "Counts that were given to clients that watch.")
+        out.gauge("likewise_live_sockets", "WebSockets that are open.").is(live.sockets());
+        out.gauge("likewise_live_streams", "Open event streams of counts.").is(live.streams());
+        out.counter("likewise_live_pushes_total", "Counts pushed to watching clients.")
                 .is(live.pushes());
-        sheet.counter(
+        out.counter(
                         "likewise_live_conflated_total",
-                        "Changes of watched posts that were not shown by themselves, as a newer one took their place.")
+                        "Changes of watched posts that a newer change replaced before the push.")
                 .is(live.conflations());
     }
 
-    private void caches(MetricWriter sheet) {
-        MetricWriter.Counter caches = sheet.counter(
-                "likewise_cache_requests_total", "Looks into caches, and whether they found what they were for.");
+    private void caches(MetricWriter out) {
+        MetricWriter.Counter caches =
+                out.counter("likewise_cache_requests_total", "Cache lookups, by cache and outcome.");
         both(caches, "counts", engine.countHits(), engine.countMisses());
         both(caches, "tokens", counters.tokens());
         both(caches, "samples", counters.samples());
@@ -106,11 +99,11 @@ final class TrafficFigures implements MetricSource {
         caches.is(hits, "cache", cache, "outcome", "hit").is(misses, "cache", cache, "outcome", "miss");
     }
 
-    /** Ranks that nobody has are zero, so that a graph of one does not break off. */
-    private void hotPosts(MetricWriter sheet) {
-        MetricWriter.Gauge rates = sheet.gauge(
+    /** An empty rank is exported as zero, so that its graph has no gaps. */
+    private void hotPosts(MetricWriter out) {
+        MetricWriter.Gauge rates = out.gauge(
                 "likewise_hot_post_taps_per_second",
-                "Taps on this node on its hottest posts over the last ten seconds, by their rank from 1; which posts those are says /v1/admin/top.");
+                "Tap rate of this node's hottest posts over ten seconds, by rank. /v1/admin/top names the posts.");
         List<HotPost> posts = hot.top(RANKS);
         for (int rank = 0; rank < RANKS; rank++) {
             double rate = rank < posts.size() ? posts.get(rank).tapsPerSecond() : 0;

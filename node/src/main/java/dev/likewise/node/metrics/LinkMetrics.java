@@ -13,26 +13,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The links to other nodes, and who lacks how much of whose log. A node goes by {@code region/node}, whichever replica it is
- * at the time; an address whose node was never met goes by itself, and there are no more of those than settings name.
+ * Metrics of links and replication lag. A peer's label is {@code region/node}, so it survives a new incarnation. A peer
+ * that was never met has its address as label; the settings bound the number of those.
  */
-final class LinkFigures implements MetricSource {
+final class LinkMetrics {
     private static final double MICROS = TimeUnit.SECONDS.toMicros(1);
 
     private final NodeView view;
     private final LongSupplier wallMicros;
 
     /** @param wallMicros the time of day that stamps are compared with */
-    LinkFigures(NodeView view, LongSupplier wallMicros) {
+    LinkMetrics(NodeView view, LongSupplier wallMicros) {
         this.view = view;
         this.wallMicros = wallMicros;
     }
 
-    @Override
-    public void write(MetricWriter sheet) {
+    void write(MetricWriter out) {
         Collection<Peer> peers = peers().values();
-        links(sheet, peers);
-        lag(sheet, peers);
+        links(out, peers);
+        lag(out, peers);
     }
 
     private record Peer(String name, PeerStatus status) {
@@ -41,7 +40,7 @@ final class LinkFigures implements MetricSource {
         }
     }
 
-    /** Of several replicas of one node the one that is connected. */
+    /** The peers by label. If a node has several replicas, the connected one counts. */
     private SortedMap<String, Peer> peers() {
         SortedMap<String, Peer> peers = new TreeMap<>();
         for (PeerStatus status : view.peers()) {
@@ -59,15 +58,15 @@ final class LinkFigures implements MetricSource {
         return replica.region() + "/" + replica.node();
     }
 
-    private static void links(MetricWriter sheet, Collection<Peer> peers) {
-        MetricWriter.Gauge up = sheet.gauge("likewise_link_up", "Whether the link to a peer stands: 1 or 0.");
-        MetricWriter.Gauge offset = sheet.gauge(
+    private static void links(MetricWriter out, Collection<Peer> peers) {
+        MetricWriter.Gauge up = out.gauge("likewise_link_up", "Whether the link to a peer is up: 1 or 0.");
+        MetricWriter.Gauge offset = out.gauge(
                 "likewise_clock_offset_seconds",
                 "A peer's wall clock minus this one's, by the fastest of the last pings; 0 while the link is down.");
-        MetricWriter.Gauge roundTrip = sheet.gauge(
-                "likewise_link_round_trip_seconds", "The fastest of the last pings; not there while there was none.");
-        MetricWriter.Counter bytes = sheet.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
-        MetricWriter.Counter registers = sheet.counter(
+        MetricWriter.Gauge roundTrip = out.gauge(
+                "likewise_link_round_trip_seconds", "The fastest of the last pings; absent before the first.");
+        MetricWriter.Counter bytes = out.counter("likewise_link_bytes_total", "Bytes on the link to a peer.");
+        MetricWriter.Counter registers = out.counter(
                 "likewise_link_edges_total",
                 "Taps in log records on the link to a peer; one that was sent again counts again.");
         for (Peer peer : peers) {
@@ -85,13 +84,13 @@ final class LinkFigures implements MetricSource {
         }
     }
 
-    private void lag(MetricWriter sheet, Collection<Peer> peers) {
-        MetricWriter.Gauge records = sheet.gauge(
+    private void lag(MetricWriter out, Collection<Peer> peers) {
+        MetricWriter.Gauge records = out.gauge(
                 "likewise_replication_lag_records",
-                "Records of a log that a node is not known to have: peers of this node's log, this node of the others'.");
-        MetricWriter.Gauge seconds = sheet.gauge(
+                "Records of the origin's log that the peer is not known to have. One of the two is this node.");
+        MetricWriter.Gauge seconds = out.gauge(
                 "likewise_replication_lag_seconds",
-                "How old the oldest of those records is, about; 0 if there are none.");
+                "Approximate age of the oldest record that the peer lacks; 0 if it lacks none.");
         String self = name(view.self());
         for (Peer peer : peers) {
             records.is(peer.status().lagRecords(), "peer", peer.name(), "origin", self);

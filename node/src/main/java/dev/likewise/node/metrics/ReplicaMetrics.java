@@ -4,28 +4,27 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.replication.replica.Outcome.Fault;
-import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/** The node's own shards, and what it knows of the cluster. */
-final class ReplicaFigures implements MetricSource {
+/** Metrics of the write path, the shards and the cluster's members. */
+final class ReplicaMetrics {
     private static final double MILLIS = TimeUnit.SECONDS.toMillis(1);
 
     private final NodeView view;
     private final Engine engine;
 
-    ReplicaFigures(NodeView view, Engine engine) {
+    ReplicaMetrics(NodeView view, Engine engine) {
         this.view = view;
         this.engine = engine;
     }
 
-    @Override
-    public void write(MetricWriter sheet) {
-        sheet.info(
+    void write(MetricWriter out) {
+        out.info(
                 "likewise_build_info",
                 "This node and its version.",
                 "version",
@@ -36,48 +35,47 @@ final class ReplicaFigures implements MetricSource {
                 view.self().region(),
                 "node",
                 view.self().node());
-        writePath(sheet);
-        cluster(sheet);
-        snapshots(sheet);
-        faults(sheet);
-        tombstones(sheet);
+        writePath(out);
+        cluster(out);
+        snapshots(out);
+        faults(out);
+        tombstones(out);
     }
 
     private static String version() {
-        String version = ReplicaFigures.class.getPackage().getImplementationVersion();
+        String version = ReplicaMetrics.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
     }
 
-    private void writePath(MetricWriter sheet) {
+    private void writePath(MetricWriter out) {
         EngineCounters counters = engine.counters();
         boolean writable = view.notReady().isEmpty() && engine.refusal().isEmpty();
-        sheet.gauge("likewise_writable", "Whether this node takes taps, as /readyz?for=writes says: 1 or 0.")
+        out.gauge("likewise_writable", "Whether this node takes taps, as /readyz?for=writes says: 1 or 0.")
                 .is(writable ? 1 : 0);
-        sheet.gauge("likewise_mailbox_inputs", "Taps and messages of peers that wait for a writer.")
+        out.gauge("likewise_mailbox_inputs", "Taps and messages of peers that wait for a writer.")
                 .is(engine.waitingInputs());
-        MetricWriter.Counter taps =
-                sheet.counter("likewise_shard_taps_total", "Taps that were made durable, by shard.");
+        MetricWriter.Counter taps = out.counter("likewise_shard_taps_total", "Taps that were made durable, by shard.");
         for (int shard = 0; shard < counters.shards(); shard++) {
             taps.is(counters.shardTaps(shard), "shard", Integer.toString(shard));
         }
-        sheet.counter(
+        out.counter(
                         "likewise_corrections_total",
-                        "Times that this replica took back or gave a credit, as the same like was counted in two regions.")
+                        "Credits that this replica corrected because two regions counted the same like.")
                 .is(counters.corrections());
     }
 
-    private void cluster(MetricWriter sheet) {
-        MetricWriter.Gauge staleness = sheet.gauge(
+    private void cluster(MetricWriter out) {
+        MetricWriter.Gauge staleness = out.gauge(
                 "likewise_view_staleness_seconds",
-                "How long ago the newest moment is up to which a region's taps are all included here.");
+                "Age of the newest moment up to which this node has all taps of a region.");
         new TreeMap<>(view.freshness().lagMillis())
                 .forEach((region, millis) -> staleness.is(millis / MILLIS, "region", region));
-        sheet.gauge("likewise_members", "Replicas that this node knows, by state.")
+        out.gauge("likewise_members", "Replicas that this node knows, by state.")
                 .is(view.members().active().size(), "state", "active")
                 .is(view.members().retired().size(), "state", "retired");
-        sheet.gauge("likewise_unsent_records", "Own records that no peer is known to have.")
+        out.gauge("likewise_unsent_records", "Own records that no peer is known to have.")
                 .is(sum(ShardView::unsentRecords));
-        sheet.gauge("likewise_pending_shards", "Shards that wait for a snapshot, fetch one or merge one.")
+        out.gauge("likewise_pending_shards", "Shards that wait for a snapshot, fetch one or merge one.")
                 .is(sum(shard -> shard.pending() ? 1 : 0));
     }
 
@@ -85,36 +83,36 @@ final class ReplicaFigures implements MetricSource {
         return view.shards().stream().mapToLong(of).sum();
     }
 
-    private void snapshots(MetricWriter sheet) {
+    private void snapshots(MetricWriter out) {
         EngineCounters counters = engine.counters();
-        sheet.counter(
+        out.counter(
                         "likewise_snapshots_total",
-                        "Snapshots of shards: given to peers (source) or taken from them (sink), up to the end or not.")
+                        "Shard snapshots sent to peers (source) or received from them (sink), by outcome.")
                 .is(counters.snapshotsServed(), "role", "source", "outcome", "done")
                 .is(counters.snapshotsLeftServing(), "role", "source", "outcome", "abandoned")
                 .is(counters.snapshotsMerged(), "role", "sink", "outcome", "done")
                 .is(counters.snapshotsLeftFetching(), "role", "sink", "outcome", "abandoned");
     }
 
-    private void faults(MetricWriter sheet) {
-        sheet.counter(
+    private void faults(MetricWriter out) {
+        out.counter(
                         "likewise_digest_mismatches_total",
-                        "Buckets of registers that differed from a peer's although the same records had led to them.")
+                        "Buckets of registers that differed from a peer's after the same records.")
                 .is(engine.faults(Fault.Kind.DIGEST_DIFFERS));
-        MetricWriter.Counter faults = sheet.counter(
-                "likewise_peer_faults_total", "What peers did that they should not have done; it was refused.");
+        MetricWriter.Counter faults =
+                out.counter("likewise_peer_faults_total", "Protocol violations of peers that this node refused.");
         for (Fault.Kind kind : Fault.Kind.values()) {
             faults.is(engine.faults(kind), "kind", kind.name().toLowerCase(Locale.ROOT));
         }
     }
 
-    private void tombstones(MetricWriter sheet) {
-        sheet.gauge(
+    private void tombstones(MetricWriter out) {
+        out.gauge(
                         "likewise_tombstones",
-                        "Unlikes that are kept, as the last sweep found them: those that may go one day, and those that others' counts hang on.")
+                        "Stored unlikes at the last sweep: live ones may be purged, credited ones must stay.")
                 .is(sum(tombstones(TombstoneGauges::live)), "state", "live")
                 .is(sum(tombstones(TombstoneGauges::credited)), "state", "credited");
-        sheet.counter("likewise_tombstones_purged_total", "Unlikes that were erased for good.")
+        out.counter("likewise_tombstones_purged_total", "Unlikes that were erased for good.")
                 .is(sum(tombstones(TombstoneGauges::purged)));
     }
 

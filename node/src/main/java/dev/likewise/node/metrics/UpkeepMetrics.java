@@ -1,0 +1,137 @@
+package dev.likewise.node.metrics;
+
+import dev.likewise.node.api.Audits;
+import dev.likewise.node.metrics.NodeMetrics.Sources;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.store.RocksNodeStore.StoreLoad;
+import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Metrics of what an operator maintains: audits, store, disk, certificates and backups. A value that is unreadable at
+ * the moment is left out.
+ */
+final class UpkeepMetrics {
+    private static final Logger LOG = LoggerFactory.getLogger(UpkeepMetrics.class);
+    private static final double MILLIS = Duration.ofSeconds(1).toMillis();
+
+    private final Sources sources;
+    private final Instant startedAt;
+
+    UpkeepMetrics(Sources sources) {
+        this.sources = sources;
+        this.startedAt = sources.clock().instant();
+    }
+
+    void write(MetricWriter out) {
+        Instant now = sources.clock().instant();
+        audits(out, now);
+        store(out);
+        certificates(out, now);
+        out.gauge(
+                        "likewise_unusable_files",
+                        "Sets of changed key or certificate files that are unusable. Old ones apply until a restart.")
+                .is(sources.unusableFiles().getAsInt());
+        sources.backedUp()
+                .get()
+                .ifPresent(at -> out.gauge(
+                                "likewise_backup_age_seconds",
+                                "Age of this node's newest backup; absent before the first.")
+                        .is(seconds(at, now)));
+    }
+
+    private void certificates(MetricWriter out, Instant now) {
+        List<CertificateTerm> terms = sources.certificates().get();
+        if (terms.isEmpty()) {
+            return;
+        }
+        MetricWriter.Gauge remaining = out.gauge(
+                "likewise_certificate_remaining_seconds",
+                "Time until a certificate of this node expires; negative after that.");
+        MetricWriter.Gauge lifetime = out.gauge(
+                "likewise_certificate_lifetime_seconds", "Total validity period of a certificate of this node.");
+        for (CertificateTerm term : terms) {
+            String setting = term.file().setting();
+            remaining.is(seconds(now, term.until()), "setting", setting);
+            lifetime.is(seconds(term.from(), term.until()), "setting", setting);
+        }
+    }
+
+    private void audits(MetricWriter out, Instant now) {
+        Audits.Summary summary = sources.audits().summary();
+        out.gauge("likewise_count_drift_posts", "Posts with unrepaired drift at their last audit.")
+                .is(summary.driftPosts());
+        out.gauge(
+                        "likewise_audit_age_seconds",
+                        "Time since the whole store was last audited; since the start if it never was.")
+                .is(seconds(summary.checkedAt().orElse(startedAt), now));
+        out.gauge("likewise_audit_interval_seconds", "How often the whole store is audited: the setting audit-every.")
+                .is(sources.auditEveryMillis() / MILLIS);
+    }
+
+    private void store(MetricWriter out) {
+        out.gauge(
+                        "likewise_log_limit_bytes",
+                        "The size limit of all logs. Above it, records are erased even if a peer lacks them.")
+                .is(sources.logBytesMax().getAsLong());
+        disk(out);
+        try {
+            rocksDb(out, sources.store().get().load());
+        } catch (StoreException | IllegalStateException e) {
+            // The store is being reopened. The next scrape tries again.
+            LOG.debug("No metrics of the store", e);
+        }
+    }
+
+    private void disk(MetricWriter out) {
+        try {
+            FileStore disk = Files.getFileStore(sources.dir());
+            out.gauge("likewise_disk_free_bytes", "Free space on the disk of the data directory.")
+                    .is(disk.getUsableSpace());
+            out.gauge("likewise_disk_size_bytes", "Size of the disk of the data directory.")
+                    .is(disk.getTotalSpace());
+        } catch (IOException e) {
+            LOG.debug("No metrics of the disk", e);
+        }
+    }
+
+    private static void rocksDb(MetricWriter out, StoreLoad load) {
+        out.gauge(
+                        "likewise_log_bytes",
+                        "Approximate size of all logs on disk and in memory, with erased records until compaction.")
+                .is(load.logBytes());
+        out.gauge("likewise_rocksdb_memtable_bytes", "Written data that is not in table files yet.")
+                .is(load.memtableBytes());
+        out.gauge("likewise_rocksdb_block_cache_bytes", "Size of the data in the block cache.")
+                .is(load.blockCacheBytes());
+        out.gauge(
+                        "likewise_rocksdb_pending_compaction_bytes",
+                        "Approximate size of the data that compaction must rewrite.")
+                .is(load.pendingCompactionBytes());
+        out.gauge("likewise_rocksdb_running_compactions", "Compactions under way.")
+                .is(load.runningCompactions());
+        out.gauge("likewise_rocksdb_running_flushes", "Flushes under way.").is(load.runningFlushes());
+        out.gauge(
+                        "likewise_rocksdb_write_stopped",
+                        "Whether RocksDB takes no writes until compaction has caught up: 1 or 0.")
+                .is(load.writeStopped() ? 1 : 0);
+        MetricWriter.Gauge tables =
+                out.gauge("likewise_rocksdb_table_bytes", "Size of the table files in use, by column family.");
+        MetricWriter.Gauge rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");
+        load.families().forEach((name, family) -> {
+            tables.is(family.tableBytes(), "family", name);
+            rows.is(family.rows(), "family", name);
+        });
+    }
+
+    private static double seconds(Instant from, Instant to) {
+        return Duration.between(from, to).toMillis() / MILLIS;
+    }
+}

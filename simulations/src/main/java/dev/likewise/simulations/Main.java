@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
 
-/** The commands that try Likewise rather than run it. */
+/** Entry point of the commands that test Likewise: {@code sim} and {@code chaos}. */
 @Command(
         name = "likewise",
         description = "Simulates and measures Likewise.",
@@ -31,7 +31,7 @@ public final class Main {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
 
-    /** Runs one command and gives its exit code. */
+    /** Runs one command and returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
         return new CommandLine(new Main())
                 .setOut(out)
@@ -43,7 +43,7 @@ public final class Main {
                 .execute(args);
     }
 
-    /** Never 1, which is the answer no. */
+    /** Never returns 1, because 1 means that a law or a promise was broken. */
     private static int failed(Exception e, PrintWriter err) {
         if (e instanceof IOException) {
             err.println("likewise: " + e.getMessage());

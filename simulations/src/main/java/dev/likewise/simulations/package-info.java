@@ -1,2 +1,2 @@
-/** Trying Likewise: the simulator, later chaos, load and benchmarks. Nothing in production depends on it. */
+/** The simulator and the chaos runs. No production code depends on this module. */
 package dev.likewise.simulations;

@@ -131,14 +131,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule WHO_JUDGES_A_HISTORY_KNOWS_NOTHING_ELSE = classes()
             .that()
-            .resideInAnyPackage("dev.likewise.simulations.chaos.check..", "dev.likewise.simulations.chaos.history..")
+            .resideInAPackage("dev.likewise.simulations.chaos.check..")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "dev.likewise.simulations.chaos.check..",
-                    "dev.likewise.simulations.chaos.history..",
-                    "com.fasterxml.jackson..",
-                    "java..");
+            .resideInAnyPackage("dev.likewise.simulations.chaos.check..", "com.fasterxml.jackson..", "java..");
 
     @ArchTest
     static final ArchRule NODE_PACKAGES_HAVE_NO_CYCLES =

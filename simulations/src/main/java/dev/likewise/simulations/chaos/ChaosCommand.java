@@ -1,21 +1,14 @@
 package dev.likewise.simulations.chaos;
 
+import dev.likewise.simulations.chaos.ProcessCluster.Tool;
+import dev.likewise.simulations.chaos.Run.Plan;
 import dev.likewise.simulations.chaos.check.Check;
+import dev.likewise.simulations.chaos.check.Entry.Clocks;
+import dev.likewise.simulations.chaos.check.HistoryFile;
+import dev.likewise.simulations.chaos.check.HistoryFile.UnusableException;
 import dev.likewise.simulations.chaos.check.Observed;
+import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.chaos.check.Verdict;
-import dev.likewise.simulations.chaos.cluster.ProcessCluster;
-import dev.likewise.simulations.chaos.cluster.Tools;
-import dev.likewise.simulations.chaos.fault.Fault;
-import dev.likewise.simulations.chaos.fault.FaultKind;
-import dev.likewise.simulations.chaos.fault.ProcessFaults;
-import dev.likewise.simulations.chaos.history.Clocks;
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.HistoryFile;
-import dev.likewise.simulations.chaos.history.Recorder;
-import dev.likewise.simulations.chaos.history.UnusableHistoryException;
-import dev.likewise.simulations.chaos.report.ReportPage;
-import dev.likewise.simulations.chaos.workload.Http;
-import dev.likewise.simulations.chaos.workload.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -47,9 +40,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "chaos",
         description = {
-            "Starts a node in each region as a process of its own, lets clients tap, read, watch and follow, puts faults in,"
-                    + " and judges afterwards what the clients saw. What they did and saw is written to history.jsonl, the"
-                    + " verdict with a timeline to report.html. Exit code 0 if every promise was kept, else 1."
+            "Starts one node process in each region, injects faults while clients tap, read, watch and follow, and"
+                    + " then judges what the clients saw. Writes the history to history.jsonl, and the verdict with a"
+                    + " timeline to report.html. Exit code 0 if every promise was kept, else 1."
         },
         footer = {
             "",
@@ -83,17 +76,15 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--faults",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "What is put in, by names of --list, none, or all (default: all that this machine can, but jump, as"
-                            + " sessions and as_of promise nothing where clocks are that wrong).")
+            description = "Faults to inject: names of --list, none, or all (default: all that this machine supports"
+                    + " except jump, because sessions and as_of promise nothing with such clocks).")
     private List<String> faults = List.of();
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description =
-                    "How long taps go on and new faults are put in (default: 60). What is in then is taken out as always, and"
-                            + " the regions have up to two minutes to come to the same.")
+            description = "How long clients tap and new faults begin (default: 60). Then the last faults end, and"
+                    + " the regions have up to two minutes to converge.")
     private int seconds = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Taps a second in all (default: 100).")
@@ -105,21 +96,20 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description =
-                    "Decides which fault comes when (default: a fresh one, which is printed). Processes keep their own"
-                            + " time, so the same seed is not the same run.")
+            description = "Decides which fault comes when (default: a fresh one, which is printed). Timing"
+                    + " varies, so the same seed does not give the same run.")
     private Long seed;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Where history, report and logs go; empty or not there (default: target/chaos/TIME).")
+            description = "An empty or new directory for history, report and logs (default: target/chaos/TIME).")
     private Path out;
 
-    @Option(names = "--check", paramLabel = "FILE|DIR", description = "Judge a history that is there, and run nothing.")
+    @Option(names = "--check", paramLabel = "FILE|DIR", description = "Judge an existing history, and run nothing.")
     private Path check;
 
-    @Option(names = "--list", description = "List workloads, faults, and what is missing here for them.")
+    @Option(names = "--list", description = "List workloads, faults, and the tools that are missing.")
     private boolean list;
 
     @Option(
@@ -137,7 +127,7 @@ public final class ChaosCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try {
             return answer();
-        } catch (UnusableHistoryException e) {
+        } catch (UnusableException e) {
             throw wrong(e.getMessage());
         }
     }
@@ -170,21 +160,19 @@ public final class ChaosCommand implements Callable<Integer> {
         for (Workload workload : Workload.values()) {
             out.printf("  %-11s %s%n", label(workload), workload.about());
         }
-        for (Fault.CountLane lane : Fault.CountLane.values()) {
-            out.printf("faults of %s%n", lane.name().toLowerCase(Locale.ROOT));
+        for (Fault.Target target : Fault.Target.values()) {
+            out.printf("faults of %s%n", target.name().toLowerCase(Locale.ROOT));
             Arrays.stream(FaultKind.values())
-                    .filter(kind -> kind.lane() == lane)
+                    .filter(kind -> kind.target() == target)
                     .forEach(kind -> out.printf(
                             "  %-11s %s%s%n",
                             kind.label(),
                             kind.about(),
-                            Machine.missing(kind)
-                                    .map(missing -> "; needs " + missing)
-                                    .orElse("")));
+                            kind.missing().map(missing -> "; needs " + missing).orElse("")));
         }
     }
 
-    private boolean run() throws IOException, InterruptedException, ExecutionException, UnusableHistoryException {
+    private boolean run() throws IOException, InterruptedException, ExecutionException, UnusableException {
         List<Workload> played = chosen("--workload", workloads, Workload.values(), ChaosCommand::label);
         List<FaultKind> kinds = kinds();
         long first = seed != null ? seed : ThreadLocalRandom.current().nextLong(FRESH_SEED_BOUND);
@@ -217,7 +205,7 @@ public final class ChaosCommand implements Callable<Integer> {
         spec.commandLine().getErr().printf(Locale.ROOT, "%7.1f s  %s%n", recorder.now() / MICROS_PER_SECOND, words);
     }
 
-    /** What is left of nodes after a good run is large and of no use, but for what they printed. */
+    /** Keeps only the nodes' logs. Their disks are large, and of no use after a good run. */
     private static void removeDisks(Path nodes) throws IOException {
         try (Stream<Path> files = Files.walk(nodes)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -231,17 +219,16 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     /** Judges a history, prints each verdict and draws the page. */
-    private boolean judge(Path history, Path page) throws IOException, UnusableHistoryException {
+    private boolean judge(Path history, Path page) throws IOException, UnusableException {
         PrintWriter printed = spec.commandLine().getOut();
-        List<Entry> entries = HistoryFile.read(history);
-        Observed observed = new Observed(entries);
+        Observed observed = new Observed(HistoryFile.read(history));
         List<Verdict> verdicts =
                 Check.ALL.stream().map(one -> one.judge(observed)).toList();
         for (Verdict verdict : verdicts) {
             printed.println(verdict);
             verdict.broken().stream().limit(5).forEach(line -> printed.println("         " + line));
         }
-        Files.writeString(page, new ReportPage(entries, verdicts).html());
+        Files.writeString(page, new ReportPage(observed, verdicts).html());
         printed.println(page);
         return verdicts.stream().allMatch(Verdict::isGood);
     }
@@ -258,7 +245,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         List<FaultKind> kinds = chosen("--faults", faults, FaultKind.values(), FaultKind::label);
         for (FaultKind kind : kinds) {
-            Machine.missing(kind).ifPresent(missing -> {
+            kind.missing().ifPresent(missing -> {
                 throw wrong("--faults: " + kind.label() + " needs " + missing);
             });
         }
@@ -266,15 +253,15 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private boolean isPossible(FaultKind kind) {
-        Optional<String> lacking = Machine.missing(kind);
+        Optional<String> lacking = kind.missing();
         lacking.ifPresent(missing -> spec.commandLine()
                 .getErr()
                 .println("likewise: left out: " + kind.label() + ", which needs " + missing));
         return lacking.isEmpty();
     }
 
-    private static Tools tools(List<FaultKind> kinds) {
-        return kinds.stream().map(FaultKind::tools).reduce(Tools.none(), Tools::with);
+    private static Set<Tool> tools(List<FaultKind> kinds) {
+        return kinds.stream().flatMap(kind -> kind.tools().stream()).collect(Collectors.toSet());
     }
 
     private Path home() throws IOException {

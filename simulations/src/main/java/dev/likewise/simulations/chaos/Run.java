@@ -1,21 +1,22 @@
 package dev.likewise.simulations.chaos;
 
-import dev.likewise.simulations.chaos.cluster.Cluster;
-import dev.likewise.simulations.chaos.cluster.Site;
-import dev.likewise.simulations.chaos.fault.Fault;
-import dev.likewise.simulations.chaos.fault.Nemesis;
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.Recorder;
-import dev.likewise.simulations.chaos.workload.Follower;
-import dev.likewise.simulations.chaos.workload.Http;
-import dev.likewise.simulations.chaos.workload.Stage;
-import dev.likewise.simulations.chaos.workload.Stop;
-import dev.likewise.simulations.chaos.workload.Watcher;
-import dev.likewise.simulations.chaos.workload.Workload;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.simulations.chaos.Cluster.Site;
+import dev.likewise.simulations.chaos.Stage.Stop;
+import dev.likewise.simulations.chaos.check.Entry;
+import dev.likewise.simulations.chaos.check.Observed.Pair;
+import dev.likewise.simulations.chaos.check.Recorder;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,11 +24,34 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.awaitility.core.ConditionTimeoutException;
 
-/** One run on a cluster that is up: taps and faults for a while, then rest, and the last look at all of it. */
+/**
+ * One run on a running cluster. Clients tap while faults are injected. Then the run waits until the cluster is at rest,
+ * and records its final state.
+ */
 public final class Run {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /**
+     * How long the regions must agree. A node may still read a request that its client gave up, and it pushes live
+     * counts at most once a second.
+     */
+    private static final Duration QUIET = Duration.ofSeconds(4);
+
+    /**
+     * The parameters of a run.
+     *
+     * @param command the command line that repeats the run
+     * @param perSecond taps a second, of all workloads together
+     */
+    public record Plan(String command, List<Workload> workloads, long seconds, int perSecond, long seed) {
+        public Plan {
+            workloads = List.copyOf(workloads);
+        }
+    }
+
     private final Plan plan;
-    private final Cluster cluster;
     private final Recorder recorder;
     private final Consumer<String> progress;
     private final Stage stage;
@@ -35,21 +59,20 @@ public final class Run {
     private final Stop watchersOver = new Stop();
     private final List<Follower> followers = new ArrayList<>();
 
-    /** @param progress told, in words, of each fault and of what comes after the last one; on several threads */
+    /** @param progress gets a line for each fault and for the final phase; called on several threads */
     public Run(Plan plan, Cluster cluster, Recorder recorder, Http http, Consumer<String> progress) {
         this.plan = plan;
-        this.cluster = cluster;
         this.recorder = recorder;
         this.progress = progress;
-        this.stage = new Stage(recorder, cluster.sites(), http, new Stop(), plan.perSecond());
+        this.stage = new Stage(recorder, cluster.sites(), http, new Stop(), ConcurrentHashMap.newKeySet());
     }
 
     /**
-     * Plays it all.
+     * Plays the run to its end.
      *
      * @param faults may be empty
-     * @param soundLinks the lock that is held while faults of links are in
-     * @throws ExecutionException if a client failed in a way that no answer explains
+     * @param soundLinks held during each link fault, and by any fault that needs working links
+     * @throws ExecutionException if a client throws
      */
     public void play(List<Fault> faults, Lock soundLinks) throws InterruptedException, ExecutionException {
         recorder.add(new Entry.Run(
@@ -57,7 +80,7 @@ public final class Run {
                 recorder.began().toString(),
                 plan.seed(),
                 plan.seconds(),
-                cluster.sites().stream().map(Site::region).toList(),
+                stage.sites().stream().map(Site::region).toList(),
                 faults.stream().map(Fault::name).toList()));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
@@ -74,12 +97,11 @@ public final class Run {
             join(nemeses);
             stage.stop().ask();
             join(players);
-            progress.accept("no more faults and taps; waiting until all regions have the same");
-            AtRest rest = new AtRest(recorder, stage, posts(), followers);
-            rest.settle();
+            progress.accept("no more faults and taps; waiting until all regions have the same state");
+            awaitRest();
             watchersOver.ask();
             join(watchers);
-            rest.look();
+            recordRest();
             recorder.add(new Entry.End(recorder.now()));
         } finally {
             threads.shutdownNow();
@@ -88,10 +110,10 @@ public final class Run {
 
     private List<Callable<Void>> nemeses(List<Fault> faults, Lock soundLinks, SplittableRandom random) {
         List<Callable<Void>> nemeses = new ArrayList<>();
-        for (Fault.CountLane lane : Fault.CountLane.values()) {
+        for (Fault.Target target : Fault.Target.values()) {
             List<Fault> own =
-                    faults.stream().filter(fault -> fault.lane() == lane).toList();
-            Lock held = lane == Fault.CountLane.LINKS ? soundLinks : new ReentrantLock();
+                    faults.stream().filter(fault -> fault.target() == target).toList();
+            Lock held = target == Fault.Target.LINKS ? soundLinks : new ReentrantLock();
             nemeses.add(new Nemesis(own, recorder, faultsOver, held, random.split(), progress));
         }
         return nemeses;
@@ -99,12 +121,12 @@ public final class Run {
 
     private List<Callable<Void>> players(SplittableRandom random) {
         List<Callable<Void>> players = new ArrayList<>();
-        double share = 1.0 / plan.workloads().size();
+        double perSecond = (double) plan.perSecond() / plan.workloads().size();
         for (Workload workload : plan.workloads()) {
-            players.addAll(workload.players(stage, share, random.split()));
+            players.addAll(workload.players(stage, perSecond, random.split()));
         }
         if (plan.workloads().contains(Workload.FEED)) {
-            for (Site site : cluster.sites()) {
+            for (Site site : stage.sites()) {
                 Follower follower = new Follower(stage, site, "follower-" + site.region());
                 followers.add(follower);
                 players.add(follower::run);
@@ -116,7 +138,7 @@ public final class Run {
     private List<Callable<Void>> watchers() {
         List<Callable<Void>> watchers = new ArrayList<>();
         if (plan.workloads().contains(Workload.LIVE)) {
-            for (Site site : cluster.sites()) {
+            for (Site site : stage.sites()) {
                 Watcher watcher = new Watcher(stage, site, posts());
                 watchers.add(() -> watcher.run(watchersOver));
             }
@@ -134,5 +156,84 @@ public final class Run {
         for (Future<Void> one : running) {
             one.get();
         }
+    }
+
+    // ---- at rest ----
+
+    /** Waits until all regions have reported the same state for a while. */
+    private void awaitRest() {
+        try {
+            await().during(QUIET)
+                    .atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(this::agree);
+        } catch (ConditionTimeoutException e) {
+            recorder.add(new Entry.Trouble(
+                    "regions do not have the same state " + PATIENCE.toSeconds() + " s after the last fault",
+                    recorder.now()));
+        }
+    }
+
+    private boolean agree() throws InterruptedException {
+        Set<JsonNode> states = new HashSet<>();
+        for (Site site : stage.sites()) {
+            Optional<JsonNode> state = stage.http().get(site.adminUrl() + "/v1/admin/state");
+            if (state.isEmpty()) {
+                return false;
+            }
+            states.add(state.get().path("shards"));
+        }
+        return states.size() == 1;
+    }
+
+    /** Records the counts, likers, registers and feeds at rest. */
+    private void recordRest() throws InterruptedException {
+        for (Follower follower : followers) {
+            follower.drain();
+        }
+        for (Site site : stage.sites()) {
+            new Follower(stage, site, Entry.Event.REST).drain();
+            for (String post : posts()) {
+                long count = stage.http()
+                        .get(site.url() + path(post) + "/likes")
+                        .map(said -> said.path("count").asLong())
+                        .orElse(-1L);
+                recorder.add(new Entry.Rest(site.region(), post, count, likers(site, post)));
+            }
+        }
+        for (Pair pair : stage.tapped()) {
+            register(stage.sites().get(0), pair);
+        }
+    }
+
+    private static String path(String post) {
+        return "/v1/posts/" + Http.encode(post);
+    }
+
+    private List<String> likers(Site site, String post) throws InterruptedException {
+        List<String> likers = new ArrayList<>();
+        String cursor = "";
+        do {
+            Optional<JsonNode> page = stage.http()
+                    .get(site.url() + path(post) + "/likers?limit=1000&user=checker"
+                            + (cursor.isEmpty() ? "" : "&cursor=" + Http.encode(cursor)));
+            page.ifPresent(said -> said.path("likers")
+                    .forEach(liker -> likers.add(liker.path("user").asText())));
+            cursor = page.map(said -> said.path("next_cursor").asText("")).orElse("");
+        } while (!cursor.isEmpty() && !cursor.equals("null"));
+        return likers;
+    }
+
+    private void register(Site site, Pair pair) throws InterruptedException {
+        stage.http()
+                .get(site.url() + path(pair.post()) + "/edges/" + Http.encode(pair.user()))
+                .ifPresent(said -> recorder.add(new Entry.Register(
+                        site.region(),
+                        pair.user(),
+                        pair.post(),
+                        said.path("present").asBoolean(),
+                        said.path("version").isNull()
+                                ? ""
+                                : said.path("version").asText())));
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One {@code likewise} command in a process of its own; what it prints goes to a file. */
+/** One {@code likewise} command in a process of its own. Its output goes to a file. */
 final class Child implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -31,7 +31,7 @@ final class Child implements AutoCloseable {
     /**
      * Starts a command.
      *
-     * @param wrapper a command that replaces itself by the one that follows it; may be empty
+     * @param wrapper a command prefix that execs the rest, such as {@code env}; may be empty
      */
     static Child run(Path printed, List<String> wrapper, List<String> arguments) {
         List<String> command = new ArrayList<>(wrapper);
@@ -57,7 +57,7 @@ final class Child implements AutoCloseable {
         }
     }
 
-    /** Waits for a line of its own in what was printed since the start of the file. */
+    /** Waits until the output file holds this line so many times. */
     void awaitLine(String line, int times) {
         await().atMost(PATIENCE)
                 .failFast(this::requireAlive)
@@ -70,7 +70,7 @@ final class Child implements AutoCloseable {
         }
     }
 
-    /** SIGSTOP, and waits until every thread has stopped; those in a system call finish it first. */
+    /** Sends SIGSTOP and waits until every thread has stopped. A thread finishes its system call first. */
     void freeze() throws IOException {
         Command.run("kill", "-STOP", Long.toString(process.pid()));
         await().atMost(PATIENCE).until(this::isFrozen);
@@ -88,7 +88,7 @@ final class Child implements AutoCloseable {
         }
     }
 
-    /** SIGCONT, after {@link #freeze}. */
+    /** Sends SIGCONT, after {@link #freeze}. */
     void thaw() throws IOException {
         Command.run("kill", "-CONT", Long.toString(process.pid()));
     }
@@ -101,13 +101,13 @@ final class Child implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits for the end. */
     void stop() throws InterruptedException {
         process.destroy();
         awaitEnd();
     }
 
-    /** SIGKILL: nothing is flushed, nobody is told. */
+    /** Sends SIGKILL, so the process neither flushes nor tells its peers. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
@@ -128,7 +128,7 @@ final class Child implements AutoCloseable {
         }
     }
 
-    /** SIGTERM, and SIGKILL if that does not help. */
+    /** Sends SIGTERM, and SIGKILL if that does not help. */
     @Override
     public void close() {
         process.destroy();

@@ -12,10 +12,9 @@ public final class Command {
     private Command() {}
 
     /**
-     * Runs one to its end.
+     * Runs a tool to its end and returns its output.
      *
-     * @return all that it printed
-     * @throws IOException if it is missing or fails, with all that it printed
+     * @throws IOException if the tool is missing or fails; the message has the output
      */
     public static String run(String... command) throws IOException {
         Process process =

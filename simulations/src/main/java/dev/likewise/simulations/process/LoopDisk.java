@@ -6,10 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/**
- * An ext4 file system in a file, which can lose its power: what was not synced is gone. It can also be full, or fail. Needs
- * root.
- */
+/** An ext4 file system in a file. It can lose its power and all unsynced data, be full, or fail. Needs root. */
 public final class LoopDisk implements AutoCloseable {
     private static final String FILLER = "filler";
     private static final int FILLER_BLOCK = 64 << 10;
@@ -22,7 +19,7 @@ public final class LoopDisk implements AutoCloseable {
         this.mountPoint = mountPoint;
     }
 
-    /** Makes the file, of so many MiB, and mounts it. */
+    /** Creates the file system and mounts it. */
     public static LoopDisk make(Path image, Path mountPoint, int mebibytes) throws IOException {
         Files.createDirectories(mountPoint);
         Command.run("truncate", "-s", mebibytes + "M", image.toString());
@@ -40,7 +37,7 @@ public final class LoopDisk implements AutoCloseable {
         Command.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
     }
 
-    /** Takes all the room that is left; again and again if need be. */
+    /** Takes all free space. May be called again. */
     public void fill() {
         try (OutputStream filler = Files.newOutputStream(
                 mountPoint.resolve(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -49,7 +46,7 @@ public final class LoopDisk implements AutoCloseable {
                 filler.write(block);
             }
         } catch (IOException full) {
-            // What was to be reached.
+            // The disk is full, as intended.
         }
     }
 
@@ -58,25 +55,25 @@ public final class LoopDisk implements AutoCloseable {
         Files.delete(mountPoint.resolve(FILLER));
     }
 
-    /** The file system meets an error, and goes read-only under whoever uses it, as it does on a disk that fails. */
+    /** Triggers an error, so that the file system goes read-only while in use, as on a failing disk. */
     public void failToReadOnly() throws IOException {
         Path device = Path.of(Files.getFileStore(mountPoint).name());
         Files.writeString(Path.of("/sys/fs/ext4", device.getFileName().toString(), "trigger_fs_error"), "1");
     }
 
-    /** Unmounts, has the file system checked and mounts it again, as an operator would. Nobody may use it meanwhile. */
+    /** Unmounts, checks and mounts the file system, as an operator would. It must not be in use. */
     public void repair() throws IOException {
         Command.run("umount", mountPoint.toString());
         Command.run("sh", "-c", "e2fsck -p -f \"$0\" || test $? -eq 1", image.toString());
         mount();
     }
 
-    /** From now on nothing reaches the disk, and nothing that waits in memory ever will. */
+    /** From now on no write reaches the disk, not even one that waits in memory. */
     public void losePower() throws IOException {
         Command.run("xfs_io", "-x", "-c", "shutdown", mountPoint.toString());
     }
 
-    /** Mounts what was on the disk at that moment. Nobody may use the file system meanwhile. */
+    /** Mounts what was on the disk at the power loss. The file system must not be in use. */
     public void restorePower() throws IOException {
         Command.run("umount", mountPoint.toString());
         mount();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A node in a process of its own, on the same ports and disk through all its lives. Not for several threads at once. */
+/** A node in a process of its own. It keeps its ports and its disk across restarts. Not thread-safe. */
 public final class NodeProcess implements AutoCloseable {
     private static final int PORT_LEAST = 20_000;
     private static final int PORT_LIMIT = 30_000;
@@ -24,12 +24,12 @@ public final class NodeProcess implements AutoCloseable {
     private final List<String> settings = new ArrayList<>();
     private List<String> wrapper = List.of();
     private Child child;
-    private int lives;
+    private int starts;
     private volatile boolean closed;
 
     /**
-     * @param home where its output is kept, and its disk
-     * @param region its region; the node is called {@code region-1}
+     * @param home the directory for the node's log and data
+     * @param region the node is called {@code region-1}
      */
     NodeProcess(Path home, String region) {
         this(home, home.resolve("data-" + region), region);
@@ -40,12 +40,12 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Runs nothing yet.
+     * Does not start the node yet.
      *
-     * @param home where its output is kept
-     * @param data its disk
-     * @param region its region; the node is called {@code region-1}
-     * @param host the loopback address for all of its ports, from which it also dials
+     * @param home the directory for the node's log
+     * @param data the data directory
+     * @param region the node is called {@code region-1}
+     * @param host the loopback address on which the node listens, and from which it dials
      */
     public NodeProcess(Path home, Path data, String region, String host) {
         this.home = home;
@@ -57,25 +57,25 @@ public final class NodeProcess implements AutoCloseable {
         this.gossip = freePort(host);
     }
 
-    /** Below those that the system gives to whoever dials: else a node that dials may take the port of one yet to start. */
+    /** A port below the ephemeral range. Else a node that dials could take the port of a node that starts later. */
     private static int freePort(String host) {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_LIMIT);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(host))) {
                 return socket.getLocalPort();
             } catch (IOException taken) {
-                // Another one then.
+                // Try another port.
             }
         }
         throw new IllegalStateException("no free port on the loopback");
     }
 
-    /** Founds a cluster with its peers, or begins another life, without waiting for it to be ready. */
+    /** Founds a cluster with the peers, or restarts the node. Does not wait until the node is ready. */
     public void start(List<NodeProcess> peers) {
         start(peers, List.of("--found"));
     }
 
-    /** As {@link #start}, on an empty disk in a cluster that is there. */
+    /** As {@link #start}, but joins an existing cluster with an empty disk. */
     public void join(List<NodeProcess> peers) {
         start(peers, List.of());
     }
@@ -99,21 +99,21 @@ public final class NodeProcess implements AutoCloseable {
                 .filter(peer -> peer != this)
                 .forEach(peer -> arguments.add("--peer=" + peer.host + ":" + peer.gossip));
         child = Child.run(home.resolve(region + ".log"), wrapper, arguments);
-        lives++;
+        starts++;
     }
 
-    /** Waits until it takes requests. */
+    /** Waits until the node takes requests. */
     public void awaitReady() {
-        child.awaitLine("ready", lives);
+        child.awaitLine("ready", starts);
     }
 
-    /** Settings for all lives that follow, beyond those that each has; {@code --name=value}. */
+    /** Adds settings for all later starts, each as {@code --name=value}. */
     public NodeProcess with(String... more) {
         settings.addAll(List.of(more));
         return this;
     }
 
-    /** A command that starts the lives that follow and replaces itself by them. */
+    /** Sets a command prefix for all later starts. It must exec the rest, as {@code env} does. */
     public NodeProcess under(String... command) {
         wrapper = List.of(command);
         return this;
@@ -131,7 +131,7 @@ public final class NodeProcess implements AutoCloseable {
         return child.isAlive();
     }
 
-    /** Stops all of its threads where they are; {@link #kill} or {@link #thaw} follows. */
+    /** Freezes all threads of the node, until {@link #kill} or {@link #thaw}. */
     public void freeze() throws IOException {
         child.freeze();
     }
@@ -140,7 +140,7 @@ public final class NodeProcess implements AutoCloseable {
         child.thaw();
     }
 
-    /** Stops it in an orderly way. */
+    /** Stops the node in an orderly way. */
     public void stop() throws InterruptedException {
         child.stop();
     }

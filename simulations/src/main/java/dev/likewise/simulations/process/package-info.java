@@ -1,2 +1,2 @@
-/** Nodes as processes of their own, killed, cut off from power, and asked afterwards what they have kept. */
+/** Runs nodes as processes, on disks that can fail. Chaos runs and the process tests use it. */
 package dev.likewise.simulations.process;

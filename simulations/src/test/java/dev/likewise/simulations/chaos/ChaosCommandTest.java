@@ -2,9 +2,8 @@ package dev.likewise.simulations.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.HistoryFile;
-import dev.likewise.simulations.chaos.workload.Workload;
+import dev.likewise.simulations.chaos.check.Entry;
+import dev.likewise.simulations.chaos.check.HistoryFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

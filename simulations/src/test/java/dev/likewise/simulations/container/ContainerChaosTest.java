@@ -2,19 +2,18 @@ package dev.likewise.simulations.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.simulations.chaos.Plan;
+import dev.likewise.simulations.chaos.Fault;
+import dev.likewise.simulations.chaos.Fault.Injected;
+import dev.likewise.simulations.chaos.Fault.Target;
+import dev.likewise.simulations.chaos.Http;
 import dev.likewise.simulations.chaos.Run;
+import dev.likewise.simulations.chaos.Run.Plan;
+import dev.likewise.simulations.chaos.Workload;
 import dev.likewise.simulations.chaos.check.Check;
+import dev.likewise.simulations.chaos.check.Entry;
+import dev.likewise.simulations.chaos.check.HistoryFile;
 import dev.likewise.simulations.chaos.check.Observed;
-import dev.likewise.simulations.chaos.fault.BasicFaults;
-import dev.likewise.simulations.chaos.fault.Fault;
-import dev.likewise.simulations.chaos.fault.Fault.CountLane;
-import dev.likewise.simulations.chaos.fault.Fault.Injected;
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.HistoryFile;
-import dev.likewise.simulations.chaos.history.Recorder;
-import dev.likewise.simulations.chaos.workload.Http;
-import dev.likewise.simulations.chaos.workload.Workload;
+import dev.likewise.simulations.chaos.check.Recorder;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -45,13 +44,12 @@ class ContainerChaosTest {
         try (ContainerCluster cluster = ContainerCluster.start(PREVIOUS.isEmpty() ? IMAGE : PREVIOUS, secrets);
                 Recorder recorder = new Recorder(file, Clock.systemUTC().instant())) {
             Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED);
-            BasicFaults basic = new BasicFaults(cluster);
             List<Fault> faults = List.of(
-                    Fault.of("isolate", CountLane.LINKS, basic::isolate),
-                    Fault.of("kill", CountLane.NODES, basic::kill),
-                    Fault.of("pause", CountLane.NODES, basic::pause),
-                    Fault.of("restart", CountLane.NODES, basic::rollingRestart),
-                    Fault.of("upgrade", CountLane.NODES, random -> upgrade(cluster, soundLinks)));
+                    new Fault("isolate", Target.LINKS, random -> Fault.isolate(cluster, random)),
+                    new Fault("kill", Target.NODES, random -> Fault.kill(cluster, random)),
+                    new Fault("pause", Target.NODES, random -> Fault.pause(cluster, random)),
+                    new Fault("restart", Target.NODES, random -> Fault.rollingRestart(cluster)),
+                    new Fault("upgrade", Target.NODES, random -> upgrade(cluster, soundLinks)));
             new Run(plan, cluster, recorder, new Http(), words -> {}).play(faults, soundLinks);
         }
 

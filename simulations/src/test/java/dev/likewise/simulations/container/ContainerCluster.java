@@ -1,7 +1,7 @@
 package dev.likewise.simulations.container;
 
-import dev.likewise.simulations.chaos.cluster.Cluster;
-import dev.likewise.simulations.chaos.cluster.Site;
+import dev.likewise.simulations.chaos.Cluster;
+import dev.likewise.simulations.chaos.Cluster.Site;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Volume;
-import dev.likewise.simulations.chaos.cluster.Site;
+import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.process.LikeClient;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.simulations.chaos.workload.Http;
+import dev.likewise.simulations.chaos.Http;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,18 +1,435 @@
 package dev.likewise.simulations.chaos.check;
 
+import dev.likewise.simulations.chaos.check.Entry.Clocks;
+import dev.likewise.simulations.chaos.check.Entry.Outcome;
+import dev.likewise.simulations.chaos.check.Observed.Pair;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Holds one promise against a history. */
-public interface Check {
-    /** All of them, in the order in which a reader would ask. */
-    List<Check> ALL = List.of(
-            new RunCheck(),
-            new WinnersCheck(),
-            new AgreementCheck(),
-            new CountBoundsCheck(),
-            new OwnTapsCheck(),
-            new LiveCheck(),
-            new FeedCheck());
+/** The promises to clients. Each constant judges a history by one promise. */
+public enum Check {
 
-    Verdict judge(Observed history);
+    /** The run itself worked: each fault began and ended, the nodes came back, and all regions came to rest. */
+    RUN("every fault was survived, and all came to rest") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            history.all(Entry.Fault.class).forEach(fault -> verdict.require(true, "%s", fault.name()));
+            history.all(Entry.Trouble.class)
+                    .forEach(trouble -> verdict.require(false, "at %.1f s: %s", trouble.at() / 1e6, trouble.what()));
+            verdict.require(!history.taps().isEmpty(), "nobody tapped, so nothing was shown");
+            List<String> never = neverCame(history);
+            if (!never.isEmpty()) {
+                verdict.leaveOut(never.size() + " of the " + allowed(history).size()
+                        + " faults that were allowed never came: " + String.join(", ", never)
+                        + (history.all(Entry.Trouble.class).isEmpty() ? "; give it more --seconds" : ""));
+            }
+        }
+
+        /** Chance decides which faults come. The verdict says nothing about the others. */
+        private static List<String> neverCame(Observed history) {
+            Set<String> came = history.all(Entry.Fault.class).stream()
+                    .map(Entry.Fault::name)
+                    .collect(Collectors.toSet());
+            return allowed(history).stream()
+                    .filter(name -> !came.contains(name))
+                    .toList();
+        }
+
+        private static List<String> allowed(Observed history) {
+            return history.all(Entry.Run.class).stream()
+                    .flatMap(run -> run.faults().stream())
+                    .toList();
+        }
+    },
+
+    /**
+     * For each pair the tap with the highest version wins, whether it is acknowledged or unknown. If no answer named
+     * the register's version, an unknown tap must have asked for the register's state.
+     */
+    WINNERS("acknowledged taps survive, and of each pair the last one wins") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            Map<Pair, Entry.Register> registers = history.all(Entry.Register.class).stream()
+                    .collect(Collectors.toMap(
+                            stored -> new Pair(stored.post(), stored.user()), stored -> stored, (a, b) -> a));
+            history.taps().forEach((pair, taps) -> {
+                Entry.Register stored = registers.get(pair);
+                if (stored == null) {
+                    verdict.require(false, "%s: tapped, but its register was not looked at", pair);
+                } else {
+                    checkPair(history, verdict, pair, taps, stored);
+                }
+            });
+            registers.forEach((pair, stored) -> {
+                if (!history.taps().containsKey(pair)) {
+                    verdict.require(!stored.present(), "%s: likes, but never tapped", pair);
+                }
+            });
+        }
+
+        private static void checkPair(
+                Observed history, Verdict.Builder verdict, Pair pair, List<Entry.Tap> taps, Entry.Register stored) {
+            String least = taps.stream()
+                    .filter(history::isPromised)
+                    .map(Entry.Tap::version)
+                    .max(String::compareTo)
+                    .orElse("");
+            Set<String> answered = new HashSet<>();
+            taps.forEach(tap -> answered.add(tap.version()));
+            String version = stored.version();
+            if (version.isEmpty()) {
+                // A register may be missing only if it was a tombstone and is purged, or if no tap had to survive.
+                boolean unliked =
+                        taps.stream().filter(tap -> tap.version().equals(least)).noneMatch(Entry.Tap::like);
+                verdict.require(
+                        least.isEmpty() || unliked, "%s: the like %s was acknowledged and is gone", pair, least);
+                return;
+            }
+            verdict.require(
+                    version.compareTo(least) >= 0,
+                    "%s: %s was acknowledged, but the register has the older %s",
+                    pair,
+                    least,
+                    version);
+            boolean explained = taps.stream()
+                    .anyMatch(tap -> tap.like() == stored.present()
+                            && (answered.contains(version)
+                                    ? tap.version().equals(version)
+                                    : tap.outcome() == Outcome.UNKNOWN));
+            verdict.require(
+                    explained,
+                    "%s: the register is %s with %s, which no tap asked for",
+                    pair,
+                    stored.present() ? "a like" : "an unlike",
+                    version);
+        }
+    },
+
+    /** At rest each region counts and lists exactly the users whose register holds a like. */
+    AGREEMENT("at rest all regions count exactly the likers") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            Map<String, Set<String>> likers = new HashMap<>();
+            for (Entry.Register stored : history.all(Entry.Register.class)) {
+                Set<String> users = likers.computeIfAbsent(stored.post(), post -> new HashSet<>());
+                if (stored.present()) {
+                    users.add(stored.user());
+                }
+            }
+            Set<String> tapped = new HashSet<>();
+            history.taps().keySet().forEach(pair -> tapped.add(pair.post()));
+            List<String> regions = history.all(Entry.Run.class).stream()
+                    .flatMap(run -> run.regions().stream())
+                    .toList();
+            verdict.require(!regions.isEmpty(), "the run has no regions");
+            for (String post : tapped) {
+                for (String region : regions) {
+                    checkPost(history, verdict, region, post, likers.getOrDefault(post, Set.of()));
+                }
+            }
+        }
+
+        private static void checkPost(
+                Observed history, Verdict.Builder verdict, String region, String post, Set<String> likers) {
+            Entry.Rest rest = history.rest(region, post).orElse(null);
+            if (rest == null) {
+                verdict.require(false, "%s in %s: was not looked at when all was at rest", post, region);
+                return;
+            }
+            verdict.require(
+                    rest.count() == likers.size(),
+                    "%s in %s: counts %d, but %d like it",
+                    post,
+                    region,
+                    rest.count(),
+                    likers.size());
+            Set<String> listed = new HashSet<>(rest.likers());
+            verdict.require(
+                    listed.size() == rest.likers().size() && listed.equals(likers),
+                    "%s in %s: lists %d likers; first that differs: %s",
+                    post,
+                    region,
+                    rest.likers().size(),
+                    firstDifference(post, listed, likers));
+        }
+
+        private static String firstDifference(String post, Set<String> listed, Set<String> likers) {
+            return likers.stream()
+                    .filter(user -> !listed.contains(user))
+                    .findFirst()
+                    .or(() -> listed.stream()
+                            .filter(user -> !likers.contains(user))
+                            .findFirst())
+                    .map(user -> new Pair(post, user).toString())
+                    .orElse("none, but a user is listed twice");
+        }
+    },
+
+    /** Each answered count lies within its {@link PossibleCounts}. */
+    COUNT_BOUNDS("every count lies between what must and what may be counted then") {
+        /** A session's own tap may move a count by this much, until the region has received that tap. */
+        private static final long OVERLAY = 1;
+
+        /** Stands for an {@code as_of} that is missing, as in the answer to a tap, or that cannot be trusted. */
+        private static final long UNKNOWN = Long.MIN_VALUE;
+
+        /** An answer with a count. */
+        record Answer(
+                String region, String post, boolean session, long begin, long end, long count, long asOf) {}
+
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            boolean sound = history.clocks() == Clocks.SOUND;
+            if (!sound) {
+                verdict.leaveOut("as_of is not judged, because clocks were set wrong");
+            }
+            for (Entry.Read read : history.all(Entry.Read.class)) {
+                checkAnswer(
+                        history,
+                        verdict,
+                        new Answer(
+                                read.region(),
+                                read.post(),
+                                read.session(),
+                                read.begin(),
+                                read.end(),
+                                read.count(),
+                                sound ? read.asOf() : UNKNOWN));
+            }
+            for (Entry.Tap tap : history.all(Entry.Tap.class)) {
+                if (tap.count() >= 0) {
+                    checkAnswer(
+                            history,
+                            verdict,
+                            new Answer(
+                                    tap.region(),
+                                    tap.post(),
+                                    tap.session(),
+                                    tap.begin(),
+                                    tap.end(),
+                                    tap.count(),
+                                    UNKNOWN));
+                }
+            }
+        }
+
+        private static void checkAnswer(Observed history, Verdict.Builder verdict, Answer answer) {
+            PossibleCounts possible = history.possible(answer.post());
+            long least = Math.max(
+                    possible.least(answer.region(), answer.begin(), answer.end()),
+                    possible.leastAsOf(Math.min(answer.asOf(), answer.begin()), answer.end()));
+            long most = possible.most(answer.end());
+            long overlay = answer.session() ? OVERLAY : 0;
+            verdict.require(
+                    answer.count() >= least - overlay && answer.count() <= most + overlay,
+                    "%s in %s at %.3f s: counted %d, possible are %d to %d",
+                    answer.post(),
+                    answer.region(),
+                    answer.end() / 1e6,
+                    answer.count(),
+                    least,
+                    most);
+        }
+    },
+
+    /**
+     * A session sees its own taps at once, in every region. Each session has a user of its own, and sends one request
+     * at a time.
+     */
+    OWN_TAPS("a session sees its own taps at once, in every region") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            if (history.clocks() == Clocks.WRONG) {
+                verdict.leaveOut("not promised where clocks are off by more than max-clock-drift");
+                return;
+            }
+            Map<Pair, List<Entry>> acts = new HashMap<>();
+            history.all(Entry.Tap.class).stream()
+                    .filter(Entry.Tap::session)
+                    .forEach(tap -> acts.computeIfAbsent(new Pair(tap.post(), tap.user()), pair -> new ArrayList<>())
+                            .add(tap));
+            history.all(Entry.Read.class).stream()
+                    .filter(Entry.Read::session)
+                    .forEach(read -> acts.computeIfAbsent(new Pair(read.post(), read.user()), pair -> new ArrayList<>())
+                            .add(read));
+            acts.forEach((pair, list) -> {
+                list.sort(Comparator.comparingLong(this::begin));
+                checkSession(verdict, pair, list);
+            });
+        }
+
+        private long begin(Entry act) {
+            return act instanceof Entry.Tap tap ? tap.begin() : ((Entry.Read) act).begin();
+        }
+
+        private static void checkSession(Verdict.Builder verdict, Pair pair, List<Entry> acts) {
+            boolean liked = false;
+            for (Entry act : acts) {
+                if (act instanceof Entry.Read read) {
+                    verdict.require(
+                            read.liked() == liked,
+                            "%s in %s at %.3f s: liked=%b, but the session's own last tap says %b",
+                            pair,
+                            read.region(),
+                            read.end() / 1e6,
+                            read.liked(),
+                            liked);
+                } else if (act instanceof Entry.Tap tap && tap.outcome() == Outcome.OK) {
+                    boolean changes = tap.like() != liked;
+                    verdict.require(
+                            tap.changed() == changes,
+                            "%s in %s at %.3f s: a tap that changes %s said changed=%b",
+                            pair,
+                            tap.region(),
+                            tap.end() / 1e6,
+                            changes ? "something" : "nothing",
+                            tap.changed());
+                    liked = tap.like();
+                } else if (act instanceof Entry.Tap tap && tap.outcome() == Outcome.UNKNOWN) {
+                    // The tap may take effect at any time, so later answers cannot be judged.
+                    return;
+                }
+            }
+        }
+    },
+
+    /** Each pushed count was possible at some time since the stream began. An open stream ends on the count at rest. */
+    LIVE("live counts were possible when they were shown, and end on the value at rest") {
+        /** A post of a stream. */
+        record Watched(String stream, String post) {}
+
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            Map<Watched, List<Entry.Push>> pushes =
+                    history.by(Entry.Push.class, push -> new Watched(push.stream(), push.post()));
+            for (Entry.Watch watch : history.all(Entry.Watch.class)) {
+                List<Entry.Push> seen = pushes.getOrDefault(new Watched(watch.stream(), watch.post()), List.of());
+                PossibleCounts counts = history.possible(watch.post());
+                for (Entry.Push push : seen) {
+                    long least = counts.least(push.region(), watch.begin(), push.at());
+                    verdict.require(
+                            push.count() >= least && push.count() <= counts.most(push.at()),
+                            "%s in %s at %.3f s: %d was pushed, possible are %d to %d",
+                            push.post(),
+                            push.region(),
+                            push.at() / 1e6,
+                            push.count(),
+                            least,
+                            counts.most(push.at()));
+                }
+                if (watch.open()) {
+                    checkEnd(history, verdict, watch, seen);
+                }
+            }
+        }
+
+        private static void checkEnd(
+                Observed history, Verdict.Builder verdict, Entry.Watch watch, List<Entry.Push> seen) {
+            long rest = history.rest(watch.region(), watch.post())
+                    .map(Entry.Rest::count)
+                    .orElse(0L);
+            verdict.require(
+                    !seen.isEmpty() && seen.get(seen.size() - 1).count() == rest,
+                    "%s in %s: stream %s ends on %s, at rest it is %d",
+                    watch.post(),
+                    watch.region(),
+                    watch.stream(),
+                    seen.isEmpty() ? "nothing" : seen.get(seen.size() - 1).count(),
+                    rest);
+        }
+    },
+
+    /**
+     * A follower of the change feed gets each event exactly once, and no event disappears later. For each pair the
+     * deltas of all feeds add up to 1 for a like, else to 0.
+     */
+    FEED("the change feed has each event once, and adds up to the likes") {
+        /** A reader of one replica's feed. */
+        record Followed(String reader, String replica) {}
+
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            Map<Followed, List<Entry.Event>> feeds =
+                    history.by(Entry.Event.class, event -> new Followed(event.reader(), event.replica()));
+            Map<Followed, Set<String>> ids = new HashMap<>();
+            feeds.forEach((feed, events) -> {
+                Set<String> once = new LinkedHashSet<>();
+                for (Entry.Event event : events) {
+                    verdict.require(once.add(event.id()), "%s read %s twice", feed.reader(), event.id());
+                }
+                ids.put(feed, once);
+            });
+            ids.forEach((feed, followed) -> {
+                Set<String> all = ids.get(new Followed(Entry.Event.REST, feed.replica()));
+                if (!feed.reader().equals(Entry.Event.REST) && all != null) {
+                    compare(verdict, feed, followed, all);
+                }
+            });
+            if (history.losses().isEmpty()) {
+                sum(history, verdict);
+            } else {
+                verdict.leaveOut("not added up, because a disk was destroyed and its feed with it");
+            }
+        }
+
+        private static void compare(Verdict.Builder verdict, Followed feed, Set<String> followed, Set<String> all) {
+            for (String id : followed) {
+                verdict.require(all.contains(id), "%s read %s, which the feed no longer has", feed.reader(), id);
+            }
+            Set<String> missed = new HashSet<>(all);
+            missed.removeAll(followed);
+            verdict.require(
+                    missed.isEmpty(), "%s missed %d events, such as %s", feed.reader(), missed.size(), first(missed));
+        }
+
+        private static String first(Set<String> ids) {
+            return ids.stream().sorted().findFirst().orElse("none");
+        }
+
+        private static void sum(Observed history, Verdict.Builder verdict) {
+            Map<Pair, Long> sums = new HashMap<>();
+            for (Entry.Event event : history.all(Entry.Event.class)) {
+                if (event.reader().equals(Entry.Event.REST)) {
+                    sums.merge(new Pair(event.post(), event.user()), event.delta(), Long::sum);
+                }
+            }
+            if (sums.isEmpty()) {
+                return;
+            }
+            for (Entry.Register stored : history.all(Entry.Register.class)) {
+                Pair pair = new Pair(stored.post(), stored.user());
+                long sum = sums.getOrDefault(pair, 0L);
+                verdict.require(
+                        sum == (stored.present() ? 1 : 0),
+                        "%s: the feeds add up to %d, but it %s",
+                        pair,
+                        sum,
+                        stored.present() ? "likes" : "does not like");
+            }
+        }
+    };
+
+    /** All checks, in the order of the report. */
+    public static final List<Check> ALL = List.of(values());
+
+    private final String promise;
+
+    Check(String promise) {
+        this.promise = promise;
+    }
+
+    public Verdict judge(Observed history) {
+        Verdict.Builder verdict = new Verdict.Builder(promise);
+        check(history, verdict);
+        return verdict.build();
+    }
+
+    abstract void check(Observed history, Verdict.Builder verdict);
 }

@@ -1,8 +1,7 @@
 package dev.likewise.simulations.chaos.check;
 
-import dev.likewise.simulations.chaos.history.Clocks;
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.Outcome;
+import dev.likewise.simulations.chaos.check.Entry.Clocks;
+import dev.likewise.simulations.chaos.check.Entry.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A history, sorted into what checks ask for. */
+/** A history, indexed for the checks. */
 public final class Observed {
     private final List<Entry> entries;
     private final Map<Pair, List<Entry.Tap>> taps;
@@ -21,7 +20,7 @@ public final class Observed {
     private final Map<Place, Entry.Rest> rest;
     private final Map<String, PossibleCounts> possible = new HashMap<>();
 
-    /** A post as a region has it. */
+    /** A post in one region. */
     private record Place(String region, String post) {}
 
     public Observed(List<Entry> entries) {
@@ -35,25 +34,25 @@ public final class Observed {
                 .collect(Collectors.toMap(one -> new Place(one.region(), one.post()), one -> one, (a, b) -> b));
     }
 
-    /** What the count of a post may be, when. Not for several threads. */
+    /** The bounds of a post's count over time. Not thread-safe. */
     PossibleCounts possible(String post) {
         return possible.computeIfAbsent(post, one -> new PossibleCounts(this, one));
     }
 
-    /** Who likes what. */
-    record Pair(String post, String user) {
+    /** A post and a user. */
+    public record Pair(String post, String user) {
         @Override
         public String toString() {
             return user + " -> " + post;
         }
     }
 
-    /** All entries of one kind, in the order of the file: that in which they ended. */
-    <T extends Entry> List<T> all(Class<T> kind) {
+    /** All entries of one kind, in the order in which they ended. */
+    public <T extends Entry> List<T> all(Class<T> kind) {
         return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** All entries of one kind by what they have in common. */
+    /** All entries of one kind, grouped by a key. */
     <T extends Entry, K> Map<K, List<T>> by(Class<T> kind, Function<T, K> key) {
         return all(kind).stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
@@ -63,7 +62,7 @@ public final class Observed {
         return taps;
     }
 
-    /** The worst that was done to clocks in the whole of the run. */
+    /** The worst clock fault of the whole run. */
     Clocks clocks() {
         return all(Entry.Fault.class).stream()
                 .map(Entry.Fault::clocks)
@@ -75,7 +74,7 @@ public final class Observed {
         return losses;
     }
 
-    /** Whether a tap was acknowledged by a disk that was destroyed soon after, perhaps before anybody else had it. */
+    /** Whether the disk that acknowledged a tap was destroyed, perhaps before a peer had the tap. */
     boolean isAtRisk(Entry.Tap tap) {
         return losses.stream()
                 .anyMatch(loss -> loss.region().equals(tap.region())
@@ -83,12 +82,12 @@ public final class Observed {
                         && tap.begin() <= loss.at());
     }
 
-    /** Whether a tap has to be there. */
+    /** Whether a tap must survive. */
     boolean isPromised(Entry.Tap tap) {
         return tap.outcome() == Outcome.OK && !isAtRisk(tap);
     }
 
-    /** The pairs that nobody ever tried to unlike, with their taps. */
+    /** The taps of each pair that no client tried to unlike. */
     List<List<Entry.Tap>> onlyLiked(String post) {
         List<List<Entry.Tap>> found = new ArrayList<>();
         taps.forEach((pair, list) -> {
@@ -99,7 +98,7 @@ public final class Observed {
         return found;
     }
 
-    /** What a region says of a post at rest; empty where nobody looked. */
+    /** A region's answer for a post at rest; empty if the run did not ask. */
     Optional<Entry.Rest> rest(String region, String post) {
         return Optional.ofNullable(rest.get(new Place(region, post)));
     }

@@ -1,7 +1,6 @@
 package dev.likewise.simulations.chaos.check;
 
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.Outcome;
+import dev.likewise.simulations.chaos.check.Entry.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +9,14 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
- * What a post's count may be at a time.
+ * The bounds of a post's count over time.
  *
- * <p>At most: each like that has begun, but those that are known to have changed nothing. One user's likes in two regions
- * that have not heard of each other are both counted for a while, and no column has more than its own region's likes.
+ * <p>The upper bound counts each like that has begun, unless its answer says that it changed nothing. It counts likes
+ * and not users: two regions that have not heard of each other both count the same user for a while. No column holds
+ * more than the likes of its own region.
  *
- * <p>At least: of the pairs that nobody unlikes, those whose like this region acknowledged before; less the unlikes of other
- * pairs that have begun, each of which may be heard of before the like that it takes back.
+ * <p>The lower bound counts the pairs that no client unlikes and whose like the region has acknowledged. It subtracts
+ * each unlike of another pair that has begun, because an unlike may arrive before the like that it takes back.
  */
 final class PossibleCounts {
     private final Moments likes;
@@ -60,23 +60,47 @@ final class PossibleCounts {
                 .mapToLong(Long::longValue);
     }
 
-    /** The most that anybody may see who has an answer at {@code end}. */
+    /** The upper bound for an answer that arrives at {@code end}. */
     long most(long end) {
         return likes.before(end);
     }
 
-    /** The least that {@code region} may answer to who asks it at {@code begin} and is answered at {@code end}. */
+    /** The lower bound for a request to {@code region} that lasts from {@code begin} to {@code end}. */
     long least(String region, long begin, long end) {
         Moments own = acknowledged.get(region);
         return atLeast(own == null ? 0 : own.before(begin), end);
     }
 
-    /** The least that may be answered by who claims to have all taps of all regions up to {@code asOf}. */
+    /** The lower bound for an answer that claims to include the taps of all regions up to {@code asOf}. */
     long leastAsOf(long asOf, long end) {
         return atLeast(everywhere.before(asOf), end);
     }
 
     private long atLeast(long promised, long end) {
         return Math.max(0, promised - unlikes.before(end));
+    }
+
+    /** Sorted times of a run. */
+    private static final class Moments {
+        private final long[] sorted;
+
+        Moments(LongStream moments) {
+            sorted = moments.sorted().toArray();
+        }
+
+        /** The number of times before {@code moment}. */
+        long before(long moment) {
+            int low = 0;
+            int high = sorted.length;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (sorted[middle] < moment) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
+        }
     }
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What one check found.
+ * The result of one check.
  *
  * @param law the promise, as a sentence
- * @param looked how many observations it was held against; a check that looked at none proves nothing
- * @param left why some or all was left out, else empty
- * @param broken each a sentence; the first hundred
- * @param breaches how many there are in all
+ * @param looked the number of judged observations; a check without any proves nothing
+ * @param left what was not judged, and why; else empty
+ * @param broken the first hundred violations, a sentence each
+ * @param breaches the number of all violations
  */
 public record Verdict(String law, long looked, String left, List<String> broken, long breaches) {
     private static final int SHOWN_MAX = 100;
@@ -35,7 +35,7 @@ public record Verdict(String law, long looked, String left, List<String> broken,
                 left.isEmpty() ? "" : "; " + left);
     }
 
-    /** Collects a verdict. Not for several threads. */
+    /** Collects a verdict. Not thread-safe. */
     static final class Builder {
         private final String law;
         private final List<String> broken = new ArrayList<>();
@@ -47,7 +47,7 @@ public record Verdict(String law, long looked, String left, List<String> broken,
             this.law = law;
         }
 
-        /** One observation that was judged. */
+        /** Judges one observation. */
         void require(boolean holds, String format, Object... arguments) {
             looked++;
             if (!holds) {

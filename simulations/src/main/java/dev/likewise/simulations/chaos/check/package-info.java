@@ -1,2 +1,5 @@
-/** Judges a history. Knows what was promised to clients and nothing of how nodes keep it; depends on histories alone. */
+/**
+ * Histories, and the checks that judge them. A history holds what clients did and saw, and which faults were injected.
+ * This package knows the promises to clients, and nothing about nodes; an architecture test enforces that.
+ */
 package dev.likewise.simulations.chaos.check;

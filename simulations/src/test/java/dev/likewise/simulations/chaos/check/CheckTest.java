@@ -2,9 +2,8 @@ package dev.likewise.simulations.chaos.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.simulations.chaos.history.Clocks;
-import dev.likewise.simulations.chaos.history.Entry;
-import dev.likewise.simulations.chaos.history.Outcome;
+import dev.likewise.simulations.chaos.check.Entry.Clocks;
+import dev.likewise.simulations.chaos.check.Entry.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -45,9 +44,9 @@ class CheckTest {
                 new Entry.Rest("eu", "p", 2, List.of("u1", "u2")),
                 new Entry.Rest("us", "q", 1, List.of("s")),
                 new Entry.Rest("eu", "q", 1, List.of("s")),
-                new Entry.StoredRegister("us", "u1", "p", true, V1),
-                new Entry.StoredRegister("us", "u2", "p", true, V2),
-                new Entry.StoredRegister("us", "s", "q", true, V3)));
+                new Entry.Register("us", "u1", "p", true, V1),
+                new Entry.Register("us", "u2", "p", true, V2),
+                new Entry.Register("us", "s", "q", true, V3)));
     }
 
     private static Entry.Tap tap(
@@ -145,15 +144,14 @@ class CheckTest {
 
     @Test
     void aLostTapIsNoticed() {
-        List<Entry> history =
-                altered(Entry.StoredRegister.class, 0, r -> new Entry.StoredRegister("us", "u1", "p", false, ""));
+        List<Entry> history = altered(Entry.Register.class, 0, r -> new Entry.Register("us", "u1", "p", false, ""));
 
         assertThat(broken(history)).anyMatch(line -> line.contains("u1") && line.contains("is gone"));
     }
 
     @Test
     void aLostTapIsNoticedAlsoWhereAllRegionsAgreeThatItNeverWas() {
-        List<Entry> history = without(Entry.StoredRegister.class, 0);
+        List<Entry> history = without(Entry.Register.class, 0);
         history.replaceAll(
                 entry -> entry instanceof Entry.Rest rest && rest.post().equals("p")
                         ? new Entry.Rest(rest.region(), "p", 1, List.of("u2"))
@@ -165,9 +163,9 @@ class CheckTest {
     @Test
     void anOlderTapThatWinsIsNoticed() {
         List<Entry> history = with(tap("us", "u2", "p", true, false, 1, Outcome.OK, 1, V1));
-        history.replaceAll(entry ->
-                entry instanceof Entry.StoredRegister stored && stored.user().equals("u2")
-                        ? new Entry.StoredRegister("us", "u2", "p", true, V1)
+        history.replaceAll(
+                entry -> entry instanceof Entry.Register stored && stored.user().equals("u2")
+                        ? new Entry.Register("us", "u2", "p", true, V1)
                         : entry);
 
         assertThat(broken(history)).anyMatch(line -> line.contains("has the older"));
@@ -177,9 +175,7 @@ class CheckTest {
     void aTapWithoutAnAnswerMayWinOrNot() {
         List<Entry> lost = with(unknown("u1", false, 7));
         List<Entry> won = altered(
-                Entry.StoredRegister.class,
-                0,
-                r -> new Entry.StoredRegister("us", "u1", "p", false, "00000000000000ff@eu/eu-1/b"));
+                Entry.Register.class, 0, r -> new Entry.Register("us", "u1", "p", false, "00000000000000ff@eu/eu-1/b"));
 
         assertThat(broken(lost)).isEmpty();
         assertThat(broken(won)).anyMatch(line -> line.contains("which no tap asked for"));
@@ -189,7 +185,7 @@ class CheckTest {
 
     @Test
     void aLikeOfNobodysIsNoticed() {
-        assertThat(broken(with(new Entry.StoredRegister("us", "ghost", "p", true, V1))))
+        assertThat(broken(with(new Entry.Register("us", "ghost", "p", true, V1))))
                 .anyMatch(line -> line.contains("likes, but never tapped"));
     }
 
@@ -241,7 +237,7 @@ class CheckTest {
     void anUnlikeThatIsHeardOfFirstMayHideALikeForAMoment() {
         List<Entry> history = altered(Entry.Read.class, 0, r -> read("us", "", "p", false, 8, 0, false, 0));
         history.add(tap("eu", "u3", "p", false, false, 7, Outcome.OK, 1, "0000000000000004@eu/eu-1/b"));
-        history.add(new Entry.StoredRegister("us", "u3", "p", false, "0000000000000004@eu/eu-1/b"));
+        history.add(new Entry.Register("us", "u3", "p", false, "0000000000000004@eu/eu-1/b"));
 
         assertThat(broken(history)).isEmpty();
     }
@@ -319,8 +315,7 @@ class CheckTest {
 
     @Test
     void whatADestroyedDiskHadAloneMayBeGone() {
-        List<Entry> history =
-                altered(Entry.StoredRegister.class, 0, r -> new Entry.StoredRegister("us", "u1", "p", false, ""));
+        List<Entry> history = altered(Entry.Register.class, 0, r -> new Entry.Register("us", "u1", "p", false, ""));
         history.replaceAll(
                 entry -> entry instanceof Entry.Rest rest && rest.post().equals("p")
                         ? new Entry.Rest(rest.region(), "p", 1, List.of("u2"))
@@ -363,7 +358,7 @@ class CheckTest {
     }
 
     private static String leftOfRun(List<Entry> history) {
-        return new RunCheck().judge(new Observed(history)).left();
+        return Check.RUN.judge(new Observed(history)).left();
     }
 
     @Test

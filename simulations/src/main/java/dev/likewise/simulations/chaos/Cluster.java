@@ -1,0 +1,51 @@
+package dev.likewise.simulations.chaos;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** One node in each region, as processes or containers. Closing stops the nodes and frees their resources. */
+public interface Cluster extends AutoCloseable {
+    List<? extends Site> sites();
+
+    /** Cuts a site off from all others, but not from its clients, until {@link #heal}. */
+    void isolate(Site site) throws Exception;
+
+    /** Ends all link faults. */
+    void heal() throws Exception;
+
+    @Override
+    void close() throws IOException;
+
+    /** The node of one region. Node faults do not overlap, so only one thread at a time stops or starts it. */
+    interface Site {
+        static <S extends Site> S any(List<S> sites, SplittableRandom random) {
+            return sites.get(random.nextInt(sites.size()));
+        }
+
+        String region();
+
+        /** The URL for clients. It may change when the node starts again. */
+        String url();
+
+        /** The URL for operators. */
+        String adminUrl();
+
+        /**
+         * Starts the node again on its own disk, after {@link #stop} or {@link #kill}, and waits until it takes taps.
+         */
+        void start() throws Exception;
+
+        /** Sends SIGTERM and waits for the end. */
+        void stop() throws Exception;
+
+        /** Sends SIGKILL. */
+        void kill() throws Exception;
+
+        /** Freezes all threads of the node. */
+        void pause() throws Exception;
+
+        /** Ends a {@link #pause}. */
+        void resume() throws Exception;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.likewise.simulations.chaos;
+
+import dev.likewise.simulations.process.Command;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Drops packets between loopback addresses, with an nftables table of its own. Needs root and {@code nft}. Thread-safe,
+ * because each change is one transaction in the kernel.
+ */
+final class Firewall implements AutoCloseable {
+    private static final String PREFIX = "likewise_chaos_";
+    private static final Pattern TABLE = Pattern.compile("table inet (" + PREFIX + "([0-9]+))");
+
+    private final String table;
+
+    private Firewall(String table) {
+        this.table = table;
+    }
+
+    /** One direction between two addresses. */
+    record Hop(String from, String to) {}
+
+    /**
+     * Creates the table, which drops nothing yet. First removes the tables of killed runs, because their rules would
+     * cut the nodes of this run.
+     *
+     * @throws IOException also if another run is under way, because both use the same addresses
+     */
+    static Firewall open() throws IOException {
+        long self = ProcessHandle.current().pid();
+        Matcher tables = TABLE.matcher(Command.run("nft", "list tables"));
+        while (tables.find()) {
+            long pid = Long.parseLong(tables.group(2));
+            if (pid != self && isJava(pid)) {
+                throw new IOException(
+                        "another run of chaos is under way on this machine, process " + pid + ": wait for its end");
+            }
+            Command.run("nft", "delete table inet " + tables.group(1));
+            System.err.println(
+                    "likewise: an earlier run, process " + pid + ", was killed; its packet rules are removed."
+                            + " See whether its nodes still run ('pgrep -af likewise'), and its disks are mounted ('mount')");
+        }
+        String table = PREFIX + self;
+        Command.run(
+                "nft",
+                "add table inet " + table + ";"
+                        + "add chain inet " + table + " in { type filter hook input priority 0; };"
+                        + "add set inet " + table + " cut { type ipv4_addr . ipv4_addr; };"
+                        + "add rule inet " + table + " in ip saddr . ip daddr @cut drop");
+        return new Firewall(table);
+    }
+
+    private static boolean isJava(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().command())
+                .filter(command -> command.endsWith("java"))
+                .isPresent();
+    }
+
+    /** Drops all packets on these hops. Earlier cuts stay. */
+    void cut(Collection<Hop> hops) throws IOException {
+        Command.run(
+                "nft",
+                "add element inet " + table + " cut { "
+                        + hops.stream()
+                                .map(hop -> hop.from() + " . " + hop.to())
+                                .collect(Collectors.joining(", ")) + " }");
+    }
+
+    /** Drops a random share of the packets on each hop. */
+    void lose(int percent, Collection<Hop> hops) throws IOException {
+        for (Hop hop : hops) {
+            Command.run(
+                    "nft",
+                    "add rule inet " + table + " in ip saddr " + hop.from() + " ip daddr " + hop.to()
+                            + " numgen random mod 100 < " + percent + " drop");
+        }
+    }
+
+    /** Ends all cuts and losses. */
+    void heal() throws IOException {
+        Command.run(
+                "nft",
+                "flush set inet " + table + " cut; flush chain inet " + table + " in;" + "add rule inet " + table
+                        + " in ip saddr . ip daddr @cut drop");
+    }
+
+    @Override
+    public void close() throws IOException {
+        Command.run("nft", "delete table inet " + table);
+    }
+}

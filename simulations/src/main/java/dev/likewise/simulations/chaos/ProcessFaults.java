@@ -1,0 +1,240 @@
+package dev.likewise.simulations.chaos;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.simulations.chaos.Cluster.Site;
+import dev.likewise.simulations.chaos.Fault.Injected;
+import dev.likewise.simulations.chaos.check.Entry;
+import dev.likewise.simulations.chaos.check.Recorder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
+
+/** Injects each {@link FaultKind} into a cluster of processes. */
+final class ProcessFaults {
+    private static final int LOSS_PERCENT_MAX = 40;
+    private static final int DELAY_MILLIS_MAX = 400;
+    private static final int DELAYED_MILLIS = 10_000;
+
+    /** Two such skews together stay below {@code max-clock-drift}. */
+    private static final int SKEW_MILLIS_MAX = 200;
+
+    private static final int JUMP_MILLIS_LEAST = 1_000;
+    private static final int JUMP_MILLIS_MAX = 30_000;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final ProcessCluster cluster;
+    private final Recorder recorder;
+    private final Http http;
+    private final Lock soundLinks;
+
+    /** @param soundLinks keeps link faults away while it is held */
+    ProcessFaults(ProcessCluster cluster, Recorder recorder, Http http, Lock soundLinks) {
+        this.cluster = cluster;
+        this.recorder = recorder;
+        this.http = http;
+        this.soundLinks = soundLinks;
+    }
+
+    Fault of(FaultKind kind) {
+        return new Fault(kind.label(), kind.target(), kind.clocks(), injector(kind));
+    }
+
+    private Fault.Injector injector(FaultKind kind) {
+        return switch (kind) {
+            case CUT -> this::cut;
+            case ONE_WAY -> this::oneWay;
+            case RING -> this::ring;
+            case ISOLATE -> random -> Fault.isolate(cluster, random);
+            case LOSS -> this::loss;
+            case DELAY -> this::delay;
+            case KILL -> random -> Fault.kill(cluster, random);
+            case PAUSE -> random -> Fault.pause(cluster, random);
+            case RESTART -> random -> Fault.rollingRestart(cluster);
+            case SKEW -> this::skew;
+            case JUMP -> this::jump;
+            case DISK_FULL -> this::full;
+            case FSYNC -> this::syncs;
+            case POWER_LOSS -> this::powerLoss;
+            case LOST_DISK -> this::loseDisk;
+        };
+    }
+
+    // ---- links ----
+
+    private int index(SplittableRandom random) {
+        return random.nextInt(cluster.sites().size());
+    }
+
+    private ProcessSite site(int index) {
+        return cluster.sites().get(index % cluster.sites().size());
+    }
+
+    private Injected cut(SplittableRandom random) throws IOException {
+        int one = index(random);
+        cluster.cut(site(one), site(one + 1));
+        cluster.cut(site(one + 1), site(one));
+        return new Injected(site(one).region() + " and " + site(one + 1).region(), cluster::heal);
+    }
+
+    private Injected oneWay(SplittableRandom random) throws IOException {
+        int one = index(random);
+        cluster.cut(site(one), site(one + 1));
+        return new Injected(site(one).region() + " to " + site(one + 1).region(), cluster::heal);
+    }
+
+    /** Drops each region's packets to the next one. Each region hears one neighbour, which does not hear it. */
+    private Injected ring(SplittableRandom random) throws IOException {
+        boolean forward = random.nextBoolean();
+        for (int i = 0; i < cluster.sites().size(); i++) {
+            cluster.cut(site(forward ? i : i + 1), site(forward ? i + 1 : i));
+        }
+        return new Injected(forward ? "each to the next" : "each to the one before", cluster::heal);
+    }
+
+    private Injected loss(SplittableRandom random) throws IOException {
+        int percent = 5 + random.nextInt(LOSS_PERCENT_MAX - 5);
+        cluster.lose(percent);
+        return new Injected(percent + " % of packets between all", cluster::heal);
+    }
+
+    /** Uses the nodes' own link faults. The delay expires by itself, in case a node misses the call that ends it. */
+    private Injected delay(SplittableRandom random) throws InterruptedException {
+        int millis = 20 + random.nextInt(DELAY_MILLIS_MAX - 20);
+        onEachLink(
+                "PUT",
+                "{\"direction\":\"out\",\"delay_ms\":" + millis + ",\"jitter_ms\":" + millis / 2 + ",\"for_ms\":"
+                        + DELAYED_MILLIS + "}");
+        return new Injected(millis + " ms on all links", () -> onEachLink("DELETE", ""));
+    }
+
+    private void onEachLink(String method, String body) throws InterruptedException {
+        for (ProcessSite site : cluster.sites()) {
+            for (ProcessSite peer : cluster.sites()) {
+                if (peer != site) {
+                    try {
+                        http.call(method, link(site, peer), body);
+                    } catch (IOException down) {
+                        // The node is down. It comes back without link faults.
+                    }
+                }
+            }
+        }
+    }
+
+    private static String link(ProcessSite site, ProcessSite peer) {
+        return site.adminUrl() + "/v1/admin/links/" + peer.region();
+    }
+
+    // ---- clocks and disks ----
+
+    private ProcessSite any(SplittableRandom random) {
+        return Site.any(cluster.sites(), random);
+    }
+
+    private Injected skew(SplittableRandom random) throws IOException {
+        return offset(any(random), random.nextInt(-SKEW_MILLIS_MAX, SKEW_MILLIS_MAX));
+    }
+
+    private Injected jump(SplittableRandom random) throws IOException {
+        int millis = random.nextInt(JUMP_MILLIS_LEAST, JUMP_MILLIS_MAX);
+        return offset(any(random), random.nextBoolean() ? millis : -millis);
+    }
+
+    private static Injected offset(ProcessSite site, int millis) throws IOException {
+        site.setClock(millis);
+        return new Injected(site.region() + " by " + millis + " ms", () -> site.setClock(0));
+    }
+
+    private Injected full(SplittableRandom random) {
+        ProcessSite site = any(random);
+        site.disk().fill();
+        return new Injected(site.region(), () -> site.disk().makeRoom());
+    }
+
+    private Injected syncs(SplittableRandom random) throws IOException {
+        ProcessSite site = any(random);
+        int percent = random.nextBoolean() ? 100 : 20;
+        site.failSyncs(percent);
+        return new Injected(site.region() + ", " + percent + " % of syncs", () -> site.failSyncs(0));
+    }
+
+    /**
+     * Freezes the process first. A sync that runs while ext4 shuts down may report success, and after a real power loss
+     * no process would see that.
+     */
+    private Injected powerLoss(SplittableRandom random) throws IOException, InterruptedException {
+        ProcessSite site = any(random);
+        site.pause();
+        site.disk().losePower();
+        site.kill();
+        return new Injected(site.region(), () -> {
+            site.disk().restorePower();
+            site.start();
+        });
+    }
+
+    /**
+     * Destroys a node's disk. First waits until the peers have everything that the node has acknowledged so far,
+     * because those taps must survive. At the end an operator retires the replica, and the node joins again.
+     */
+    private Injected loseDisk(SplittableRandom random) throws Exception {
+        soundLinks.lock();
+        try {
+            ProcessSite site = any(random);
+            List<ProcessSite> others =
+                    cluster.sites().stream().filter(other -> other != site).toList();
+            long safeBefore = recorder.now();
+            JsonNode state = http.get(state(site))
+                    .orElseThrow(() -> new IllegalStateException(site.region() + " does not say what it has"));
+            String replica = state.path("replica").asText();
+            await().atMost(PATIENCE).until(() -> allHave(others, replica, state));
+            site.kill();
+            recorder.add(new Entry.Loss(site.region(), safeBefore, recorder.now()));
+            site.loseDisk();
+            return new Injected(site.region(), () -> replace(site, replica, others.get(0)));
+        } catch (Exception | Error e) {
+            soundLinks.unlock();
+            throw e;
+        }
+    }
+
+    private static String state(ProcessSite site) {
+        return site.adminUrl() + "/v1/admin/state";
+    }
+
+    /** Whether all sites have applied the replica's log of each shard as far as the state {@code wanted}. */
+    private boolean allHave(List<ProcessSite> sites, String replica, JsonNode wanted) throws InterruptedException {
+        for (ProcessSite site : sites) {
+            Optional<JsonNode> state = http.get(state(site));
+            if (state.isEmpty() || !hasAll(state.get(), replica, wanted)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasAll(JsonNode state, String replica, JsonNode wanted) {
+        return IntStream.range(0, wanted.path("shards").size())
+                .allMatch(shard -> applied(state, shard, replica) >= applied(wanted, shard, replica));
+    }
+
+    private static long applied(JsonNode state, int shard, String replica) {
+        return state.path("shards").path(shard).path("vector").path(replica).asLong();
+    }
+
+    private void replace(ProcessSite site, String replica, ProcessSite operator) throws Exception {
+        try {
+            http.call("POST", operator.adminUrl() + "/v1/admin/retire", "{\"replica\":\"" + replica + "\"}");
+            site.join();
+        } finally {
+            soundLinks.unlock();
+        }
+    }
+}

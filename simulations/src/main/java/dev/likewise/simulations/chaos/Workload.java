@@ -1,0 +1,129 @@
+package dev.likewise.simulations.chaos;
+
+import dev.likewise.simulations.chaos.Cluster.Site;
+import dev.likewise.simulations.chaos.check.Entry.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+
+/** What clients do. Workloads can run together, because each has posts of its own. */
+public enum Workload {
+    HOT("new users like one post, in any region, and try the next region if they get no answer; counts are read"),
+    TOGGLES("few users like and unlike few posts, each from two regions at once, with retries that fail over"),
+    SESSIONS("users who carry a session tap in one region and read in another at once"),
+    LIVE("watchers in every region, by server-sent events, on posts that are tapped"),
+    FEED("followers of every region's change feed, which go on from their cursor, while posts are tapped");
+
+    /** The number of tapping threads in each workload. */
+    private static final int TAPPERS = 4;
+
+    private static final int HOT_ATTEMPTS = 3;
+    private static final int HOT_READS_PERCENT = 30;
+    private static final int TOGGLING_USERS = 25;
+    private static final int TOGGLING_READS_PERCENT = 20;
+    private static final int TAPS_PER_SESSION = 40;
+
+    private final String about;
+
+    Workload(String about) {
+        this.about = about;
+    }
+
+    public String about() {
+        return about;
+    }
+
+    /** The posts that the workload taps. */
+    public List<String> posts() {
+        return switch (this) {
+            case HOT -> List.of("hot");
+            case TOGGLES -> List.of("toggled-0", "toggled-1", "toggled-2", "toggled-3");
+            case SESSIONS -> List.of("session-0", "session-1", "session-2");
+            case LIVE -> List.of("live");
+            case FEED -> List.of("feed");
+        };
+    }
+
+    /**
+     * One task for each thread. The tasks tap until the stage's stop.
+     *
+     * @param perSecond taps a second of this workload, if the nodes answer in time
+     */
+    List<Callable<Void>> players(Stage stage, double perSecond, SplittableRandom random) {
+        long pauseMillis = Math.max(1, Math.round(1000.0 * TAPPERS / perSecond));
+        List<Callable<Void>> players = new ArrayList<>();
+        for (int i = 0; i < TAPPERS; i++) {
+            String name = name().toLowerCase(Locale.ROOT) + "-" + i;
+            SplittableRandom own = random.split();
+            players.add(() -> {
+                switch (this) {
+                    case HOT, LIVE, FEED -> likeOnePost(stage, name, pauseMillis, own);
+                    case TOGGLES -> toggle(stage, name, pauseMillis, own);
+                    case SESSIONS -> carrySessions(stage, name, pauseMillis, own);
+                }
+                return null;
+            });
+        }
+        return players;
+    }
+
+    /** One new user after the other likes the post. Sometimes an anonymous client reads the count. */
+    private void likeOnePost(Stage stage, String name, long pauseMillis, SplittableRandom random)
+            throws InterruptedException {
+        String post = posts().get(0);
+        for (int user = 0; !stage.stop().pause(pauseMillis); user++) {
+            Client client = new Client(stage, name + "-" + user, false);
+            Site site = stage.any(random);
+            String key = client.user() + "-like";
+            for (int attempt = 1; attempt <= HOT_ATTEMPTS && !stage.stop().isAsked(); attempt++) {
+                if (client.tap(site, post, true, key) != Outcome.UNKNOWN) {
+                    break;
+                }
+                site = stage.next(site);
+            }
+            if (random.nextInt(100) < HOT_READS_PERCENT) {
+                new Client(stage, "", false).read(stage.any(random), post);
+            }
+        }
+    }
+
+    /** All threads tap as the same few users, in any region and without sessions, so that their taps collide. */
+    private void toggle(Stage stage, String name, long pauseMillis, SplittableRandom random)
+            throws InterruptedException {
+        for (int tap = 0; !stage.stop().pause(pauseMillis); tap++) {
+            Client client = new Client(stage, "both-" + random.nextInt(TOGGLING_USERS), false);
+            String post = anyPost(random);
+            boolean like = random.nextBoolean();
+            String key = name + "-" + tap;
+            Site site = stage.any(random);
+            if (client.tap(site, post, like, key) == Outcome.UNKNOWN) {
+                client.tap(stage.next(site), post, like, key);
+            }
+            if (random.nextInt(100) < TOGGLING_READS_PERCENT) {
+                client.read(stage.any(random), post);
+            }
+        }
+    }
+
+    /** A user with a session taps in one region and reads in another. */
+    private void carrySessions(Stage stage, String name, long pauseMillis, SplittableRandom random)
+            throws InterruptedException {
+        for (int user = 0; !stage.stop().isAsked(); user++) {
+            Client client = new Client(stage, name + "-" + user, true);
+            for (int tap = 0; tap < TAPS_PER_SESSION && !stage.stop().pause(pauseMillis); tap++) {
+                String post = anyPost(random);
+                if (client.tap(stage.any(random), post, random.nextInt(3) > 0, "") == Outcome.UNKNOWN) {
+                    // No check can tell what this user must see from now on, so the next user takes over.
+                    break;
+                }
+                client.read(stage.any(random), post);
+            }
+        }
+    }
+
+    private String anyPost(SplittableRandom random) {
+        return posts().get(random.nextInt(posts().size()));
+    }
+}

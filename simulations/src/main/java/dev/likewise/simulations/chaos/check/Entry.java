@@ -1,0 +1,164 @@
+package dev.likewise.simulations.chaos.check;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+
+/**
+ * One line of a history. All times are microseconds since the run began. All clients share one monotonic clock, so any
+ * two times can be compared.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "entry")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = Entry.Run.class, name = "run"),
+    @JsonSubTypes.Type(value = Entry.Tap.class, name = "tap"),
+    @JsonSubTypes.Type(value = Entry.Read.class, name = "read"),
+    @JsonSubTypes.Type(value = Entry.Push.class, name = "push"),
+    @JsonSubTypes.Type(value = Entry.Watch.class, name = "watch"),
+    @JsonSubTypes.Type(value = Entry.Event.class, name = "event"),
+    @JsonSubTypes.Type(value = Entry.Fault.class, name = "fault"),
+    @JsonSubTypes.Type(value = Entry.Loss.class, name = "loss"),
+    @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
+    @JsonSubTypes.Type(value = Entry.Register.class, name = "register"),
+    @JsonSubTypes.Type(value = Entry.Trouble.class, name = "trouble"),
+    @JsonSubTypes.Type(value = Entry.End.class, name = "end"),
+})
+public sealed interface Entry {
+    /**
+     * The first line.
+     *
+     * @param command the command line that repeats the run
+     * @param began the start by the wall clock, for the report
+     * @param seconds how long faults and taps went on
+     * @param faults the names of the allowed faults; each injected fault has a line of its own
+     */
+    record Run(String command, String began, long seed, long seconds, List<String> regions, List<String> faults)
+            implements Entry {}
+
+    /**
+     * A like or unlike.
+     *
+     * @param like false for an unlike
+     * @param session whether the client sent its session, which affects {@code changed} and {@code count}
+     * @param status the HTTP status; 0 without an answer
+     * @param count −1 if the answer has none
+     * @param version empty if the answer has none; versions sort as their texts do
+     */
+    record Tap(
+            String region,
+            String user,
+            String post,
+            boolean like,
+            boolean session,
+            long begin,
+            long end,
+            Outcome outcome,
+            int status,
+            boolean changed,
+            long count,
+            String version)
+            implements Entry {}
+
+    /**
+     * An answered read of a count.
+     *
+     * @param user empty for an anonymous read
+     * @param session whether the client sent its session
+     * @param liked whether the answer says that the user likes the post; false for an anonymous read
+     * @param asOf the time up to which the node claims to have the taps of all regions; may be negative
+     */
+    record Read(
+            String region,
+            String user,
+            String post,
+            boolean session,
+            long begin,
+            long end,
+            long count,
+            boolean liked,
+            long asOf)
+            implements Entry {}
+
+    /**
+     * A count that was pushed.
+     *
+     * @param stream names the connection
+     * @param at when it was received
+     */
+    record Push(String stream, String region, String post, long at, long count) implements Entry {}
+
+    /**
+     * A client watched a post.
+     *
+     * @param begin when the client requested the stream
+     * @param end when the stream broke, or when the client closed it
+     * @param open whether the stream stayed open until the cluster was at rest
+     */
+    record Watch(String stream, String region, String post, long begin, long end, boolean open) implements Entry {}
+
+    /**
+     * An event of a node's change feed.
+     *
+     * @param reader the follower's name, or {@link #REST}
+     * @param id the same in every read of the event
+     * @param user empty if the event has none
+     */
+    record Event(String reader, String region, String replica, String id, String post, String user, long delta)
+            implements Entry {
+        /** The reader of the whole feed at rest. */
+        public static final String REST = "rest";
+    }
+
+    /**
+     * A fault, recorded at its end.
+     *
+     * @param target {@code LINKS} or {@code NODES}; faults with the same target do not overlap
+     * @param clocks its effect on the nodes' clocks
+     */
+    record Fault(String name, @JsonProperty("lane") String target, String detail, Clocks clocks, long begin, long end)
+            implements Entry {}
+
+    /**
+     * A disk was destroyed. Taps that its region acknowledged from {@code safeBefore} on may be lost.
+     *
+     * @param safeBefore all peers reported that they had the taps acknowledged before this time
+     */
+    record Loss(String region, long safeBefore, long at) implements Entry {}
+
+    /** A region's answer for a post at rest. */
+    record Rest(String region, String post, long count, List<String> likers) implements Entry {}
+
+    /**
+     * The register of a pair at rest.
+     *
+     * @param version empty if there is no register
+     */
+    record Register(String region, String user, String post, boolean present, String version) implements Entry {}
+
+    /** A failure of the run itself, such as a fault that did not end or regions that did not come to rest. */
+    record Trouble(String what, long at) implements Entry {}
+
+    /** The last line. It shows that the state at rest is recorded completely. */
+    record End(long at) implements Entry {}
+
+    /** What a client knows about a tap when its call is over. */
+    enum Outcome {
+        /** The node acknowledged the tap as durable. */
+        OK,
+        /** The node refused the tap, which has no effect. */
+        FAIL,
+        /** No answer, or a server error. The tap may take effect, now or later. */
+        UNKNOWN
+    }
+
+    /** How wrong a fault sets clocks, the worst last. Some promises hold only with right clocks. */
+    enum Clocks {
+        /** Unchanged. */
+        SOUND,
+        /** Off by less than {@code max-clock-drift}. */
+        SKEWED,
+        /** Off by more. */
+        WRONG
+    }
+}

@@ -1,2 +1,0 @@
-/** The nodes of a run: processes on this machine, or containers. */
-package dev.likewise.simulations.chaos.cluster;

@@ -16,11 +16,13 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * Makes replicas with one rule broken, for the simulator. It stands in this package as rules are nobody's business outside
- * it, and in the simulator's module as production has no switches for it.
+ * Makes replicas with one broken rule, for the simulator. The class is in this package because {@link Rules} is not
+ * public. It is in this module because production must have no switch that breaks a rule.
  */
 public enum BrokenRule {
-    /** Counts the own taps only and takes nothing back when another's register wins: a plain PN counter beside a set. */
+    /**
+     * Counts only the own taps, and takes nothing back when a peer's register wins: a plain PN counter beside a set.
+     */
     NO_CORRECTION(new Rules() {
         @Override
         int correction(Register old, Register replacement, ReplicaId replica) {
@@ -35,7 +37,7 @@ public enum BrokenRule {
             return false;
         }
     }),
-    /** The feed says of a repeated like that it is one more. */
+    /** The feed reports a repeated like as an event. */
     REFRESH_TOLD(new Rules() {
         @Override
         boolean isEvent(int moved) {
@@ -65,19 +67,19 @@ public enum BrokenRule {
             return true;
         }
     }),
-    OLDER_EDGE_REPLACES(new Rules() {
+    OLDER_REGISTER_REPLACES(new Rules() {
         @Override
         boolean replaces(Register heard, Register held) {
             return held.isNever() || !heard.stamp().isAfter(held.stamp());
         }
     }),
-    EVERY_EDGE_REPLACES(new Rules() {
+    EVERY_REGISTER_REPLACES(new Rules() {
         @Override
         boolean replaces(Register heard, Register held) {
             return true;
         }
     }),
-    NO_EDGE_REPLACES(new Rules() {
+    NO_REGISTER_REPLACES(new Rules() {
         @Override
         boolean replaces(Register heard, Register held) {
             return held.isNever();
@@ -125,7 +127,7 @@ public enum BrokenRule {
             return false;
         }
     }),
-    /** Takes a cut though a member knows of taps that are news here. */
+    /** Purges although a member knows of taps that this replica lacks. */
     PURGE_UNSETTLED(new Rules() {
         @Override
         boolean isSettled(boolean newsHere, boolean knowsRetired) {
@@ -144,7 +146,7 @@ public enum BrokenRule {
             return !pending;
         }
     }),
-    /** Trusts a member that has not met everybody itself. */
+    /** Trusts a member that has not met all of its own peers. */
     PURGE_BEFORE_MEMBERS_MET(new Rules() {
         @Override
         boolean knowsAll(boolean memberHasMetAll) {
@@ -169,7 +171,7 @@ public enum BrokenRule {
             return true;
         }
     }),
-    /** Takes a snapshot for merged when its head is there. */
+    /** Treats a snapshot as merged as soon as its head arrives. */
     MERGED_EARLY(new Rules() {
         @Override
         boolean mayMerge(boolean allThere) {
@@ -193,13 +195,13 @@ public enum BrokenRule {
             return true;
         }
     }),
-    DIGEST_OF_ANY_V(new Rules() {
+    DIGEST_OF_ANY_VECTOR(new Rules() {
         @Override
         boolean isComparable(VersionVector here, VersionVector there) {
             return true;
         }
     }),
-    /** What came ahead of its record is written into the columns. */
+    /** Values of the count lane are written into the stored columns. */
     LANE_STORED(new Rules() {
         @Override
         void takeAhead(
@@ -213,14 +215,14 @@ public enum BrokenRule {
                     step.setColumn(subject, origin, PnCounter.merge(step.column(subject, origin), column)));
         }
     }),
-    /** What came ahead of its record stays when the record is there. */
+    /** Values of the count lane stay after their record has arrived. */
     LANE_NEVER_DROPPED(new Rules() {
         @Override
         boolean isAhead(long laneSeq, long appliedSeq) {
             return true;
         }
     }),
-    /** Goes on whatever peers know of its log. */
+    /** The replica does not compare its own log with what peers know of it. */
     OWN_LOG_NOT_COMPARED(new Rules() {
         @Override
         boolean isBeyond(long known, long end) {
@@ -262,14 +264,14 @@ public enum BrokenRule {
             return false;
         }
     }),
-    /** Relies on any one of the others, which may start over as well. */
+    /** Relies on a single peer, although that peer may start over too. */
     SHARED_WITH_ONE(new Rules() {
         @Override
         long shared(LongStream had) {
             return had.max().orElse(0);
         }
     }),
-    /** Whatever V was lifted from by a snapshot is taken for a part of the log. */
+    /** When a snapshot raises the applied vector, the replica assumes that its old position was not on a fork. */
     BRANCH_LEFT_BEHIND(new Rules() {
         @Override
         boolean mayLeaveBranch(long leftSeq) {

@@ -6,6 +6,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.simulations.sim.Simulation.Course;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,7 @@ final class Cluster {
     void rollBack(int node, MemoryNodeStore disk) {
         SimNode rolled = world.node(node);
         rolled.crash(rolled.store().unsynced(), true);
-        lifeLaws().destroy(() -> rolled.replaceStore(disk.copy()));
+        disasterLaws().destroy(() -> rolled.replaceStore(disk.copy()));
         rolled.boot();
     }
 
@@ -134,7 +135,7 @@ final class Cluster {
 
     /** Destroys a machine with its disk. */
     void lose(int node) {
-        lifeLaws().destroy(world.node(node)::vanish);
+        disasterLaws().destroy(world.node(node)::vanish);
     }
 
     /** Retires a replica, by an operator's call to the node {@code at}. */
@@ -142,8 +143,8 @@ final class Cluster {
         world.node(at).process().retire(replica);
     }
 
-    private LifeLaws lifeLaws() {
-        return (LifeLaws) world.judge;
+    private DisasterLaws disasterLaws() {
+        return (DisasterLaws) world.judge;
     }
 
     /** Shard 0, which holds the whole post if there is only one shard. */
@@ -170,8 +171,8 @@ final class Cluster {
         return shard(node).staged().isPresent();
     }
 
-    long figure(Figures.Figure figure) {
-        return world.figures.of(figure);
+    long counter(Counters.Counter counter) {
+        return world.counters.of(counter);
     }
 
     /** The count of the post in the store of one node. */

@@ -11,7 +11,7 @@ import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.StagedSnapshot;
 import dev.likewise.replication.store.StoredRecord;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a commit may do to logs, to the applied vector V and to a staged snapshot. {@link RowLaws} checks its registers and
- * columns, {@link PurgeLaws} its purges.
+ * What a commit may do to logs, to the applied vector and to a staged snapshot. {@link RowLaws} checks its registers
+ * and columns, {@link PurgeLaws} its purges.
  */
 final class CommitLaws {
     final PurgeLaws purges;
@@ -37,7 +37,7 @@ final class CommitLaws {
         this.world = world;
         this.laws = laws;
         purges = new PurgeLaws(world, laws);
-        rows = new RowLaws(laws, purges);
+        rows = new RowLaws(purges);
         for (int node = 0; node < world.plan.nodes(); node++) {
             List<Expected> shards = new ArrayList<>();
             for (int shard = 0; shard < world.shards(); shard++) {
@@ -66,7 +66,7 @@ final class CommitLaws {
         for (StoredRecord record : commit.records()) {
             held.apply(entry(node, shard, record), keys::add, subjects::add);
         }
-        laws.requireHistory(node, shard, commit.state().applied(), "a commit's V");
+        laws.requireHistory(node, shard, commit.state().applied(), "a commit's vector");
         boolean raises = positions(node, commit, held);
         commit.trims().forEach((origin, last) -> trimmed(node, shard, origin, last));
         purges.committed(node, commit, held, raises);
@@ -84,7 +84,7 @@ final class CommitLaws {
     /** The store was opened again. */
     void reloaded(SimNode node, int shard) {
         ShardReader store = node.store().shard(shard);
-        laws.requireHistory(node, shard, store.state().applied(), "the V of a store opened again");
+        laws.requireHistory(node, shard, store.state().applied(), "the vector of a store opened again");
         expected(node, shard).reloaded(store);
         purges.reloaded(node, shard);
         checkStore(node, shard);
@@ -100,18 +100,17 @@ final class CommitLaws {
     // ---- logs ----
 
     private History.Entry entry(SimNode node, int shard, StoredRecord record) {
-        world.figures.increment(Figure.RECORDS);
+        world.counters.increment(Counter.RECORDS);
         History.Log log = laws.history.log(shard, record.origin());
         if (!record.origin().equals(node.id)) {
             laws.requireHistory(node, shard, record);
             return log.entry(record.seq());
         }
         if (record.seq() != log.length() + 1) {
-            throw new LawBroken(
-                    "a log has no gaps", node, shard, "record " + record.seq() + " after " + log.length());
+            throw new LawBroken("a log has no gaps", node, shard, "record " + record.seq() + " after " + log.length());
         }
         History.Entry entry = log.append(record);
-        world.figures.add(Figure.CORRECTIONS, entry.decoded().corrections().size());
+        world.counters.add(Counter.CORRECTIONS, entry.decoded().corrections().size());
         world.story.tell(node.index, shard, () -> "commits " + Story.record(record.seq(), entry.decoded()));
         entry.decoded().columns().forEach((subject, column) -> {
             PnCounter before = expected(node, shard).stands().column(subject, node.id);
@@ -129,9 +128,9 @@ final class CommitLaws {
         return entry;
     }
 
-    /** The front of a log may go; but never an own record that no other node holds durably. */
+    /** A trim may remove the front of a log, but never an own record that no other node holds durably. */
     private void trimmed(SimNode node, int shard, ReplicaId origin, long last) {
-        world.figures.increment(Figure.TRIMS);
+        world.counters.increment(Counter.TRIMS);
         world.story.tell(node.index, shard, () -> "trims the log of " + origin.region() + " up to #" + last);
         long first = node.store().shard(shard).logExtent(origin).firstSeq();
         if (first != 0 && first <= last) {
@@ -147,11 +146,11 @@ final class CommitLaws {
                 .anyMatch(other -> other != node && laws.durable(other, shard).seq(origin) >= last);
         if (!others && !alone) {
             throw new LawBroken(
-                    "an own record that nobody else has durably is never trimmed", node, shard, "trimmed to " + last);
+                    "an own record that no peer has durably is never trimmed", node, shard, "trimmed to " + last);
         }
     }
 
-    /** The rest of a log ends where V ends, has no gaps, and has the bytes that its origin wrote. */
+    /** The kept part of a log ends at the applied position, has no gaps, and has the bytes that its origin wrote. */
     private void checkLog(SimNode node, int shard, ReplicaId origin, Expected held) {
         ShardReader store = node.store().shard(shard);
         long end = held.state().applied().seq(origin);
@@ -165,15 +164,15 @@ final class CommitLaws {
                     "a log has no gaps but at its front",
                     node,
                     shard,
-                    origin + ": " + records.size() + " records from " + first + ", V " + end);
+                    origin + ": " + records.size() + " records from " + first + ", applied " + end);
         }
         records.forEach(record -> laws.requireHistory(node, shard, record));
     }
 
-    // ---- V ----
+    // ---- the applied vector ----
 
     /**
-     * V moves by one a record. Only the end of a merge lets it jump, to what the snapshot's head says.
+     * Each record moves the applied vector by one. Only the end of a merge lets it jump, to the snapshot's head.
      *
      * @return whether this commit ends a merge
      */
@@ -185,20 +184,20 @@ final class CommitLaws {
         if (!held.isMerging() || !erasesStage(commit)) {
             if (!isAt(said, ends)) {
                 throw new LawBroken(
-                        "V never over-claims: it moves by one a record",
+                        "the applied vector never over-claims: it moves by one a record",
                         node,
                         commit.shard(),
-                        "V " + Story.vector(said) + " after " + ends);
+                        "applied " + Story.vector(said) + " after " + ends);
             }
             return false;
         }
         VersionVector head = held.head().applied();
         if (!said.equals(held.raised(said))) {
             throw new LawBroken(
-                    "V jumps to what the head of the merged snapshot says",
+                    "the applied vector jumps to what the head of the merged snapshot says",
                     node,
                     commit.shard(),
-                    "V " + Story.vector(said) + ", head " + Story.vector(head));
+                    "applied " + Story.vector(said) + ", head " + Story.vector(head));
         }
         head.asMap().forEach((origin, position) -> {
             if (!origin.equals(node.id)) {
@@ -207,10 +206,10 @@ final class CommitLaws {
         });
         if (!isAt(said, ends)) {
             throw new LawBroken(
-                    "V never over-claims: it jumps no further than the head of the merged snapshot says",
+                    "the applied vector never over-claims: it jumps no further than the head of the merged snapshot says",
                     node,
                     commit.shard(),
-                    "V " + Story.vector(said) + ", expected " + ends);
+                    "applied " + Story.vector(said) + ", expected " + ends);
         }
         return true;
     }
@@ -224,8 +223,7 @@ final class CommitLaws {
 
     /** Whether a commit erases the whole staged snapshot. */
     static boolean erasesStage(Commit commit) {
-        return commit.stage().stream()
-                .anyMatch(write -> write instanceof StageWrite.Erase erase && erase.first() == 0);
+        return commit.stage().stream().anyMatch(write -> write instanceof StageWrite.Erase erase && erase.first() == 0);
     }
 
     private static void newcomer(SimNode node, Commit commit, Expected held) {
@@ -258,8 +256,7 @@ final class CommitLaws {
                     "chunks are staged and merged in order",
                     node,
                     commit.shard(),
-                    "chunks " + staged.get().first() + " to " + staged.get().last() + ", complete "
-                            + held.isMerging());
+                    "chunks " + staged.get().first() + " to " + staged.get().last() + ", complete " + held.isMerging());
         }
     }
 
@@ -281,18 +278,19 @@ final class CommitLaws {
             if (write instanceof StageWrite.Put put
                     && put.chunk() == 0
                     && held.staged().stream().noneMatch(before -> before.id() == put.id())) {
-                world.figures.increment(Figure.SNAPSHOTS_ASKED);
+                world.counters.increment(Counter.SNAPSHOTS_ASKED);
                 world.story.tell(node.index, shard, () -> "asks for a snapshot");
             }
         }
         if (raises) {
-            world.figures.increment(node.isJoining() && held.isEmpty() ? Figure.JOINS : Figure.SNAPSHOTS_MERGED);
+            world.counters.increment(node.isJoining() && held.isEmpty() ? Counter.JOINS : Counter.SNAPSHOTS_MERGED);
             world.story.tell(
                     node.index,
                     shard,
-                    () -> "has merged a snapshot, V " + Story.vector(commit.state().applied()));
+                    () -> "has merged a snapshot, applied "
+                            + Story.vector(commit.state().applied()));
         } else if (erasesStage(commit)) {
-            world.figures.increment(Figure.SNAPSHOTS_ABANDONED);
+            world.counters.increment(Counter.SNAPSHOTS_ABANDONED);
             world.story.tell(node.index, shard, () -> "gives a snapshot up");
         }
         world.story.tell(node.index, shard, () -> "stage: " + Story.stage(commit.stage()));

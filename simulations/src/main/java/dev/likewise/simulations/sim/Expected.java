@@ -23,9 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * What one shard of one node must hold after its last commit. Normally that is {@link #stands}: the state of all records in
- * the applied vector. While a snapshot is merged, each row is either in that state or {@link #ahead}: in the state of the
- * applied vector and the snapshot's head together.
+ * What one shard of one node must hold after its last commit. Normally that is {@link #stands}: the state of all
+ * records in the applied vector. While a snapshot is merged, each row is either in that state or {@link #ahead}: in the
+ * state of the applied vector and the snapshot's head together.
  */
 final class Expected {
     private final History history;
@@ -142,8 +142,8 @@ final class Expected {
     }
 
     /**
-     * Registers and columns, computed from records without the code under test. A register is the tap with the highest stamp;
-     * a column is what its origin wrote last. Tombstones stay for ever.
+     * Registers and columns, computed from records without the code under test. A register is the tap with the highest
+     * stamp; a column is what its origin wrote last. Tombstones stay for ever.
      */
     static final class Rows {
         private final Map<Subject, NavigableMap<String, StoredRegister>> registers = new HashMap<>();

@@ -1,14 +1,15 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.simulations.sim.FaultPlan.Kind;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.Plan.Faults;
+import dev.likewise.simulations.sim.Plan.Faults.Kind;
 
-/** Injects the faults of a {@link FaultPlan}, and ends them all at the heal. */
+/** Injects the faults of a {@link Faults}, and ends them all at the heal. */
 final class FaultInjector {
     private static final long WRONG_CENTURY_MICROS = -40L * 365 * 86_400 * 1_000_000;
 
     private final World world;
-    private final FaultPlan plan;
+    private final Faults plan;
     private final Seeded random;
     private boolean over;
 
@@ -22,7 +23,8 @@ final class FaultInjector {
         if (plan.everyMillis() > 0) {
             world.time.afterMillis(random.between(1, 2L * plan.everyMillis()), () -> {
                 if (!over) {
-                    plan.pick(random).ifPresent(kind -> strike(kind, random.pick(world.nodes), random.pick(world.nodes)));
+                    plan.pick(random)
+                            .ifPresent(kind -> strike(kind, random.pick(world.nodes), random.pick(world.nodes)));
                     start();
                 }
             });
@@ -30,7 +32,7 @@ final class FaultInjector {
     }
 
     private void strike(Kind kind, SimNode node, SimNode other) {
-        world.figures.increment(kind);
+        world.counters.increment(kind);
         switch (kind) {
             case CUT_PAIR, CUT_ONE_WAY, ISOLATE, HEAL_ONE, HEAL_ALL, SLOW, BREAK -> strikeNetwork(kind, node, other);
             case CLOCK -> {
@@ -58,7 +60,7 @@ final class FaultInjector {
             default -> world.network.breakOne(random);
         }
         if (kind == Kind.CUT_PAIR || kind == Kind.CUT_ONE_WAY || kind == Kind.ISOLATE) {
-            world.figures.increment(Figure.CUTS);
+            world.counters.increment(Counter.CUTS);
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A consumer that follows the change feed of one node, page by page. Sometimes it is killed, and goes on from the last event
- * that it has seen. Records that were trimmed before it read them are skipped, because the node says so.
+ * A consumer that follows the change feed of one node, page by page. Sometimes it is killed, and goes on from the last
+ * event that it has seen. Records that were trimmed before it read them are skipped, because the node says so.
  */
 final class FeedConsumer {
     private static final int PAUSE_MAX_MICROS = 400_000;
@@ -106,7 +106,10 @@ final class FeedConsumer {
                 require(skipped || event.equals(told), "every event that is kept is told", event + " was " + told);
             }
         }
-        require(left.isEmpty(), "nobody is told of what did not happen", left.values().toString());
+        require(
+                left.isEmpty(),
+                "the feed tells only events that happened",
+                left.values().toString());
     }
 
     private void require(boolean holds, String law, String detail) {

@@ -120,7 +120,7 @@ final class Laws implements World.Judge {
         counts.reloaded(node);
         for (SimNode other : world.nodes) {
             for (int shard = 0; shard < world.shards(); shard++) {
-                requireHistory(other, shard, other.store().shard(shard).state().applied(), "a node's V");
+                requireHistory(other, shard, other.store().shard(shard).state().applied(), "a node's vector");
             }
         }
     }
@@ -146,7 +146,8 @@ final class Laws implements World.Judge {
             History.Log log = history.log(shard, origin);
             if (!log.has(position)) {
                 throw new LawBroken(
-                        "V never over-claims: " + what + " names only records that their origin's disk has",
+                        "the applied vector never over-claims: " + what
+                                + " names only records that their origin's disk has",
                         node,
                         shard,
                         position + " of " + origin + ", whose log has " + log.length());

@@ -11,14 +11,16 @@ import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** What may leave a node: only durable and true statements, a bounded number of bytes, and nothing when all is quiet. */
+/**
+ * What may leave a node: only durable and true statements, a bounded number of bytes, and nothing when all is quiet.
+ */
 final class MessageLaws {
     private static final String DURABLE = "nothing is released before it is durable";
     private static final String BOUNDED = "bytes in flight to a peer are bounded";
@@ -63,10 +65,9 @@ final class MessageLaws {
         } else if (message instanceof Message.Ack ack) {
             requireDurable(node, shard, ack.applied(), "acknowledges ");
         } else if (message instanceof Message.SnapshotPart part) {
-            world.figures.add(Figure.SNAPSHOTS_SERVED, part.last() ? 1 : 0);
+            world.counters.add(Counter.SNAPSHOTS_SERVED, part.last() ? 1 : 0);
             if (part.chunk() == 1) {
-                requireDurable(
-                        node, shard, SnapshotHeads.read(part.content()).applied(), "serves a snapshot of ");
+                requireDurable(node, shard, SnapshotHeads.read(part.content()).applied(), "serves a snapshot of ");
             }
         } else if (message instanceof Message.CountLane lane) {
             requireDurable(node, shard, VersionVector.EMPTY.with(node.id, lane.end()), "sends ahead what leads to ");
@@ -78,10 +79,9 @@ final class MessageLaws {
     private void requireDurable(SimNode node, int shard, VersionVector said, String verb) {
         VersionVector durable = laws.durable(node, shard);
         if (!durable.covers(said)) {
-            throw new LawBroken(
-                    DURABLE, node, shard, verb + Story.vector(said) + ", durable " + Story.vector(durable));
+            throw new LawBroken(DURABLE, node, shard, verb + Story.vector(said) + ", durable " + Story.vector(durable));
         }
-        laws.requireHistory(node, shard, said, "what is said");
+        laws.requireHistory(node, shard, said, "a message");
     }
 
     /** A view is published, and heartbeats report it. */
@@ -91,17 +91,16 @@ final class MessageLaws {
         requireComplete(node, view, own, view.includedUntil());
         own.promise(view.includedUntil());
         view.heardUntil()
-                .forEach((origin, until) ->
-                        requireComplete(node, view, laws.history.log(view.shard(), origin), until));
+                .forEach((origin, until) -> requireComplete(node, view, laws.history.log(view.shard(), origin), until));
     }
 
-    /** V has all taps of a log up to a time, except taps that came late. */
+    /** The applied vector covers all taps of a log up to a time, except taps that came late. */
     private static void requireComplete(SimNode node, ShardView view, History.Log log, HybridTimestamp until) {
         long applied = view.applied().seq(log.origin());
         for (Attempt tap : log.tapsAfter(applied)) {
             if (!tap.isLate() && tap.time().compareTo(until) <= 0) {
                 throw new LawBroken(
-                        "who says that it has all taps up to a time has them",
+                        "a node that says it has all taps up to a time has them",
                         node,
                         view.shard(),
                         "the taps of " + log.origin() + " up to " + Story.time(until) + " are said to be in #" + applied
@@ -142,8 +141,8 @@ final class MessageLaws {
     }
 
     /**
-     * The own records that a peer has not acknowledged fill at most the window and one record more. One message has at most
-     * the bytes of a pull, or one record.
+     * The own records that a peer has not acknowledged fill at most the window and one record more. One message has at
+     * most the bytes of a pull, or one record.
      */
     private void fly(SimNode node, int shard, ReplicaId to, List<StoredRecord> records) {
         NavigableMap<Long, Integer> flight = flight(node, shard, to);
@@ -190,9 +189,9 @@ final class MessageLaws {
     }
 
     void written(SimNetwork.End end, Frame frame) {
-        world.figures.add(Figure.PULLS, frame.hasPull() ? 1 : 0);
-        world.figures.add(Figure.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
-        world.figures.add(Figure.LANES, frame.hasLane() ? 1 : 0);
+        world.counters.add(Counter.PULLS, frame.hasPull() ? 1 : 0);
+        world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
+        world.counters.add(Counter.COUNT_LANE_FRAMES, frame.hasLane() ? 1 : 0);
         boolean periodic = frame.hasReport() || frame.hasDigest();
         if (quiet && !periodic && !end.isToSelf()) {
             throw new LawBroken(

@@ -17,6 +17,7 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
+import dev.likewise.simulations.sim.Simulation.Course;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -25,8 +26,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A rule that is broken on purpose, in the replica or in the driver around it. Each mutation names where the laws must notice
- * it: within a number of seeds, or in a scenario.
+ * A rule that is broken on purpose, in the replica or in the driver around it. Each mutation names where the laws must
+ * notice it: within a number of seeds, or in a scenario.
  */
 enum Mutation {
     /** No rule is broken. */
@@ -36,9 +37,9 @@ enum Mutation {
     REFRESH_TOLD(BrokenRule.REFRESH_TOLD),
     GAP_SKIPPED(BrokenRule.GAP_SKIPPED),
     GAP_SKIPPED_CHAIN_IGNORED(BrokenRule.GAP_SKIPPED_CHAIN_IGNORED),
-    OLDER_EDGE_REPLACES(BrokenRule.OLDER_EDGE_REPLACES),
-    EVERY_EDGE_REPLACES(BrokenRule.EVERY_EDGE_REPLACES),
-    NO_EDGE_REPLACES(BrokenRule.NO_EDGE_REPLACES),
+    OLDER_REGISTER_REPLACES(BrokenRule.OLDER_REGISTER_REPLACES),
+    EVERY_REGISTER_REPLACES(BrokenRule.EVERY_REGISTER_REPLACES),
+    NO_REGISTER_REPLACES(BrokenRule.NO_REGISTER_REPLACES),
     COLUMNS_IGNORED(BrokenRule.COLUMNS_IGNORED),
     OWN_COLUMN_FROM_SNAPSHOT(BrokenRule.OWN_COLUMN_FROM_SNAPSHOT),
     PURGE_WITH_CREDITS(BrokenRule.PURGE_WITH_CREDITS, 80),
@@ -55,7 +56,7 @@ enum Mutation {
     MERGED_EARLY(BrokenRule.MERGED_EARLY),
     TOMBSTONE_AT_THE_START(BrokenRule.TOMBSTONE_AT_THE_START),
     DIGEST_WITH_TOMBSTONES(BrokenRule.DIGEST_WITH_TOMBSTONES),
-    DIGEST_OF_ANY_V(BrokenRule.DIGEST_OF_ANY_V),
+    DIGEST_OF_ANY_VECTOR(BrokenRule.DIGEST_OF_ANY_VECTOR),
     LANE_STORED(BrokenRule.LANE_STORED),
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED),
     /** The column of another replica is merged into the own column as well. */
@@ -65,7 +66,7 @@ enum Mutation {
             return with(outcome, commit -> overwritten(commit, self));
         }
     },
-    /** V moves, but the record and its rows are not written. */
+    /** The applied vector moves, but the record and its rows are not written. */
     POSITION_WITHOUT_RECORD(null) {
         @Override
         Outcome outcome(Outcome outcome, ReplicaId self) {
@@ -169,16 +170,16 @@ enum Mutation {
 
     // The laws notice these only where disks are lost and replicas retired.
 
-    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, Course.LIVES, 100, ""),
-    RETIRED_COLUMN_TAKEN(BrokenRule.RETIRED_COLUMN_TAKEN, Course.LIVES),
-    RETIRED_COLUMN_STANDS_STILL(BrokenRule.RETIRED_COLUMN_STANDS_STILL, Course.LIVES),
-    RETIRED_COLUMN_NOT_DERIVED(BrokenRule.RETIRED_COLUMN_NOT_DERIVED, Course.LIVES),
+    OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, Course.DISASTERS, 100, ""),
+    RETIRED_COLUMN_TAKEN(BrokenRule.RETIRED_COLUMN_TAKEN, Course.DISASTERS),
+    RETIRED_COLUMN_STANDS_STILL(BrokenRule.RETIRED_COLUMN_STANDS_STILL, Course.DISASTERS),
+    RETIRED_COLUMN_NOT_DERIVED(BrokenRule.RETIRED_COLUMN_NOT_DERIVED, Course.DISASTERS),
     FORKS_NOT_SEEN(BrokenRule.FORKS_NOT_SEEN, "branches-of-a-log-whose-writers-are-gone"),
     SHARED_WITH_ONE(BrokenRule.SHARED_WITH_ONE, "branch-that-only-a-lost-disk-had-too"),
     BRANCH_LEFT_BEHIND(BrokenRule.BRANCH_LEFT_BEHIND, "branch-behind-a-snapshot"),
-    TAKEN_AGAIN_OVER_NEWER(BrokenRule.TAKEN_AGAIN_OVER_NEWER, Course.LIVES),
+    TAKEN_AGAIN_OVER_NEWER(BrokenRule.TAKEN_AGAIN_OVER_NEWER, Course.DISASTERS),
     /** The taps in a store that was set aside are not recovered. */
-    NOTHING_TAKEN_AGAIN(null, Course.LIVES) {
+    NOTHING_TAKEN_AGAIN(null, Course.DISASTERS) {
         @Override
         LostTaps unsent(ShardReader old, ReplicaId whose, ShardReader fresh, ShardState seeded) {
             return new LostTaps(old, whose, fresh, old.state());

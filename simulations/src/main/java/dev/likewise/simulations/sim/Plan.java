@@ -6,6 +6,9 @@ import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The parameters of one schedule. Chance decides the rest.
@@ -30,7 +33,7 @@ record Plan(
         Driver driver,
         Network network,
         Work work,
-        FaultPlan faults,
+        Faults faults,
         long safetyMillis) {
     private static final int DAY_MILLIS = 86_400_000;
 
@@ -48,7 +51,7 @@ record Plan(
                 driver,
                 Network.draw(random),
                 Work.draw(random, safety),
-                FaultPlan.draw(random),
+                Faults.draw(random),
                 safety);
     }
 
@@ -63,7 +66,7 @@ record Plan(
                 Driver.QUICK,
                 Network.CALM,
                 Work.NONE,
-                FaultPlan.NONE,
+                Faults.NONE,
                 0);
     }
 
@@ -136,15 +139,15 @@ record Plan(
         return new Plan(founders, joiners, placement, replicas, links, driver, network, other, faults, millis);
     }
 
-    Plan with(FaultPlan other) {
+    Plan with(Faults other) {
         return new Plan(founders, joiners, placement, replicas, links, driver, network, work, other, safetyMillis);
     }
 
     /**
-     * The longest time, in virtual milliseconds, that the cluster may take to converge after the heal. Nodes notice dead
-     * links and dial again, send lost records again and pull gaps. Then each missing record costs one exchange, if the
-     * window holds no more. Where logs are trimmed, snapshots follow one after the other, at worst one row a chunk, and a
-     * source may be dead or busy a few times.
+     * The longest time, in virtual milliseconds, that the cluster may take to converge after the heal. Nodes notice
+     * dead links and dial again, send lost records again and pull gaps. Then each missing record costs one exchange, if
+     * the window holds no more. Where logs are trimmed, snapshots follow one after the other, at worst one row a chunk,
+     * and a source may be dead or busy a few times.
      */
     long healMillis(long records) {
         return 2_000
@@ -165,32 +168,32 @@ record Plan(
     /**
      * How long the parts of a node take, and how shards share a writer.
      *
-     * @param turnMaxMicros the longest time that inputs wait for a step
+     * @param stepMaxMicros the longest time that inputs wait for a step
      * @param syncMaxMicros the longest time that a sync takes
      * @param tickMillis the pause between two ticks of a shard
      * @param oneWriter whether all shards share a writer, and so a commit
      * @param batchMax the most inputs that one step takes
      */
-    record Driver(int turnMaxMicros, int syncMaxMicros, int tickMillis, boolean oneWriter, int batchMax) {
+    record Driver(int stepMaxMicros, int syncMaxMicros, int tickMillis, boolean oneWriter, int batchMax) {
         static final Driver QUICK = new Driver(1_000, 5_000, 100, true, 64);
 
         /** Slow steps take several inputs at once. Else ticks and heartbeats alone would be too much for the node. */
         static Driver draw(Seeded random) {
-            int turnMaxMicros = random.pick(1, 1_000, 10_000);
+            int stepMaxMicros = random.pick(1, 1_000, 10_000);
             return new Driver(
-                    turnMaxMicros,
+                    stepMaxMicros,
                     random.pick(1, 5_000, 50_000, 300_000),
                     random.pick(100, 300, 1_000),
                     random.coin(),
-                    turnMaxMicros == 10_000 ? random.pick(4, 4, 64) : random.pick(1, 4, 64));
+                    stepMaxMicros == 10_000 ? random.pick(4, 4, 64) : random.pick(1, 4, 64));
         }
 
         /** The longest time to send a record, sync it and acknowledge it on a healed network. */
         long exchangeMillis() {
             long delays = 2L * 3 * Network.HEALED_DELAY_MAX_MICROS;
-            long turns = 2L * turnMaxMicros;
+            long steps = 2L * stepMaxMicros;
             long syncs = 2L * syncMaxMicros + 2_000;
-            return 1 + (delays + turns + syncs) / 1_000;
+            return 1 + (delays + steps + syncs) / 1_000;
         }
     }
 
@@ -214,8 +217,8 @@ record Plan(
     /**
      * How messages travel.
      *
-     * @param ordered whether a connection keeps order and loses nothing until it breaks, as TCP does. If not, each frame
-     *     travels alone: the protocol must bear more than it meets in production
+     * @param ordered whether a connection keeps order and loses nothing until it breaks, as TCP does. If not, each
+     *     frame travels alone: the protocol must bear more than it meets in production
      * @param delayMaxMicros the longest time that a frame takes; each direction has its own base delay
      * @param lossPercent lost frames, where order is not kept
      * @param doublePercent frames that arrive twice, where order is not kept
@@ -258,8 +261,8 @@ record Plan(
      * @param lostAnswerPercent answers that do not reach the user
      * @param retryPercent unanswered taps that the user tries again, in any region
      * @param burst the most taps that come together
-     * @param window after this many taps users go on to other pairs, because users seldom touch likes of yesterday; 0 for
-     *     never
+     * @param window after this many taps users go on to other pairs, because users seldom touch likes of yesterday; 0
+     *     for never
      */
     record Work(
             int taps,
@@ -308,6 +311,121 @@ record Plan(
         /** Users who get every answer, and tap one after the other. */
         Work plain() {
             return new Work(taps, users, posts, likePercent, 0, 100, homePercent, 0, 0, 1, window);
+        }
+    }
+
+    /**
+     * Which faults come, and how often.
+     *
+     * @param everyMillis the mean pause between two faults; 0 for no faults
+     * @param weights how often each {@link Kind} comes, in the order of the enum
+     * @param downMaxMillis the longest time that a crashed node stays down
+     * @param pointPerMille of 1,000 passages of a {@link Crashes.Point}, those at which the node crashes
+     * @param rarePointPerMille the same in steps that stage, merge, purge or trim
+     * @param skewMicros the largest clock skew at the start
+     * @param cutForGood whether one cut outlasts the heal. All nodes still reach each other through others
+     * @param absentee whether one node stays down after the heal, until the others are at rest without it
+     * @param movePercent restarts after which a node announces another address. The concounterd address works as well
+     */
+    record Faults(
+            int everyMillis,
+            List<Integer> weights,
+            int downMaxMillis,
+            int pointPerMille,
+            int rarePointPerMille,
+            long skewMicros,
+            boolean cutForGood,
+            boolean absentee,
+            int movePercent) {
+        /** The kinds of faults. */
+        enum Kind {
+            CUT_PAIR,
+            CUT_ONE_WAY,
+            ISOLATE,
+            HEAL_ONE,
+            HEAL_ALL,
+            SLOW,
+            BREAK,
+            CRASH,
+            STOP,
+            PAUSE,
+            CLOCK,
+            WRITE_FAILS,
+            SYNC_FAILS
+        }
+
+        static final Faults NONE = new Faults(0, List.of(), 1, 0, 0, 0, false, false, 0);
+
+        private static final List<Kind> KINDS = List.of(Kind.values());
+
+        Faults {
+            weights = List.copyOf(weights);
+        }
+
+        static Faults draw(Seeded random) {
+            List<Integer> weights =
+                    KINDS.stream().map(kind -> random.pick(0, 0, 1, 3, 10)).toList();
+            boolean cutForGood = random.chance(30);
+            return new Faults(
+                    random.pick(50, 200, 500, 2_000),
+                    weights,
+                    random.pick(10, 500, 3_000),
+                    random.pick(0, 0, 1, 5),
+                    random.pick(0, 0, 10, 50),
+                    random.pick(0, 0, 20_000, 400_000, 3_000_000),
+                    cutForGood,
+                    !cutForGood && random.chance(30),
+                    random.pick(0, 0, 30));
+        }
+
+        /** One of the kinds by their weights; empty if all weights are 0. */
+        Optional<Kind> pick(Seeded random) {
+            int index = random.weighted(weights);
+            return index < 0 ? Optional.empty() : Optional.of(KINDS.get(index));
+        }
+
+        int weight(Kind kind) {
+            return weights.isEmpty() ? 0 : weights.get(KINDS.indexOf(kind));
+        }
+
+        Faults without(Kind kind) {
+            if (weight(kind) == 0) {
+                return this;
+            }
+            List<Integer> fewer = new ArrayList<>(weights);
+            fewer.set(KINDS.indexOf(kind), 0);
+            return with(fewer, cutForGood, absentee);
+        }
+
+        /** Without crashes within a step, without clock skew, and without faults that outlast the heal. */
+        Faults withoutPoints() {
+            return new Faults(everyMillis, weights, downMaxMillis, 0, 0, 0, false, false, 0);
+        }
+
+        /** Without faults that outlast the heal. */
+        Faults withoutAbsence() {
+            return with(weights, false, false);
+        }
+
+        private Faults with(List<Integer> otherWeights, boolean cut, boolean absent) {
+            return new Faults(
+                    everyMillis,
+                    otherWeights,
+                    downMaxMillis,
+                    pointPerMille,
+                    rarePointPerMille,
+                    skewMicros,
+                    cut,
+                    absent,
+                    movePercent);
+        }
+
+        /**
+         * Whether all nodes must know all others from the start, because the node that could tell them may never meet
+         * them.
+         */
+        boolean needsAllPeers() {
+            return cutForGood || absentee;
         }
     }
 }

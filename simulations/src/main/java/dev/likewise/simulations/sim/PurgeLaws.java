@@ -10,7 +10,7 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * When a node may purge a tombstone. The disks of all nodes decide, not what the node has heard. Afterwards nothing that the
- * tombstone replaced may come back, at any node.
+ * When a node may purge a tombstone. The disks of all nodes decide, not what the node has heard. Afterwards nothing
+ * that the tombstone replaced may come back, at any node.
  */
 final class PurgeLaws {
     private record Purge(int node, int shard, RegisterKey key, Stamp stamp, long carried) {}
@@ -42,36 +42,36 @@ final class PurgeLaws {
         }
     }
 
-    /** Checks all purges of a commit. The purged vector G and the horizon H rise by exactly them, or by a snapshot. */
+    /** Checks all purges of a commit. Only they, or a snapshot, raise the purged vector and the horizon. */
     void committed(SimNode node, Commit commit, Expected held, boolean raises) {
-        VersionVector g = held.state().purged();
-        HybridTimestamp h = held.state().horizon();
+        VersionVector vector = held.state().purged();
+        HybridTimestamp horizon = held.state().horizon();
         for (RegisterWrite write : commit.registers()) {
             if (write.after().isNone()) {
                 purged(node, commit.shard(), write, held, raises || !CommitLaws.erasesStage(commit));
                 Stamp stamp = write.before().register().stamp();
                 LogPosition position = new LogPosition(write.before().tombstoneSeq(), 0);
-                g = VersionVector.merge(g, VersionVector.EMPTY.with(stamp.replica(), position));
-                h = HybridTimestamp.max(h, stamp.time());
+                vector = VersionVector.merge(vector, VersionVector.EMPTY.with(stamp.replica(), position));
+                horizon = HybridTimestamp.max(horizon, stamp.time());
             }
         }
         if (raises) {
-            g = VersionVector.merge(g, held.head().purged());
-            h = HybridTimestamp.max(h, held.head().horizon());
+            vector = VersionVector.merge(vector, held.head().purged());
+            horizon = HybridTimestamp.max(horizon, held.head().horizon());
         }
-        if (!commit.state().purged().equals(g) || !commit.state().horizon().equals(h)) {
+        if (!commit.state().purged().equals(vector) || !commit.state().horizon().equals(horizon)) {
             throw new LawBroken(
-                    "G and H are raised by what is purged, in the same commit",
+                    "a purge raises the purged vector and the horizon in the same commit",
                     node,
                     commit.shard(),
-                    "G " + Story.vector(commit.state().purged()) + ", expected " + Story.vector(g));
+                    "purged vector " + Story.vector(commit.state().purged()) + ", expected " + Story.vector(vector));
         }
     }
 
     private void purged(SimNode node, int shard, RegisterWrite write, Expected held, boolean keepsStage) {
         Register register = write.before().register();
         Stamp stamp = register.stamp();
-        world.figures.increment(Figure.PURGES);
+        world.counters.increment(Counter.PURGES);
         world.story.tell(
                 node.index, shard, () -> "purges " + Story.key(write.key()) + " " + Story.register(write.before()));
         if (!register.isTombstone() || !register.credits().isEmpty()) {
@@ -87,8 +87,7 @@ final class PurgeLaws {
                     Story.register(write.before()) + ", clock " + Story.time(clock));
         }
         if ((keepsStage && held.staged().isPresent()) || (node.isJoining() && held.isEmpty())) {
-            throw new LawBroken(
-                    "nothing is purged from the asking for a snapshot to its end", node, shard, write.toString());
+            throw new LawBroken("nothing is purged while a snapshot is pending", node, shard, write.toString());
         }
         long carried = held.stands().register(write.key()).tombstoneSeq();
         for (SimNode other : world.nodes) {
@@ -119,7 +118,7 @@ final class PurgeLaws {
                 && !tombstones.isEmpty()
                 && tombstones.lastKey().isAfter(write.after().register().stamp())) {
             throw new LawBroken(
-                    "what stood behind a purged tombstone never comes back",
+                    "a register older than a purged tombstone never comes back",
                     node,
                     shard,
                     Story.key(write.key()) + " " + Story.register(write.after()) + ", purged was one of "
@@ -127,7 +126,7 @@ final class PurgeLaws {
         }
     }
 
-    /** A register that V stands for is missing: it must be a purged tombstone that G and H cover. */
+    /** An applied register is missing. It must be a purged tombstone that the purged vector and the horizon cover. */
     void requirePurged(SimNode node, int shard, RegisterKey key, StoredRegister missing, Expected held) {
         Stamp stamp = missing.register().stamp();
         NavigableMap<Stamp, TreeSet<Integer>> tombstones = purged.get(shard).get(key);
@@ -136,11 +135,11 @@ final class PurgeLaws {
                 && held.state().horizon().compareTo(stamp.time()) >= 0;
         if (!known || !covered || !missing.register().isTombstone()) {
             throw new LawBroken(
-                    "a register is missing only where its tombstone was purged, and G and H say so",
+                    "a register is missing only where its tombstone was purged, within the purged vector and the horizon",
                     node,
                     shard,
-                    Story.key(key) + " " + Story.register(missing) + (known ? ", purged" : ", never purged") + ", G "
-                            + Story.vector(held.state().purged()));
+                    Story.key(key) + " " + Story.register(missing) + (known ? ", purged" : ", never purged")
+                            + ", purged vector " + Story.vector(held.state().purged()));
         }
     }
 

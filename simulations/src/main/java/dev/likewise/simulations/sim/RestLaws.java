@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.simulations.sim.Plan.Faults;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ final class RestLaws {
                 long seq = node.store().shard(shard).state().applied().seq(log.origin());
                 if (seq != log.length()) {
                     throw new LawBroken(
-                            "at rest everybody has everything",
+                            "at rest every node has every record",
                             node,
                             shard,
                             log.origin() + ": " + seq + " of " + log.length());
@@ -216,7 +217,7 @@ final class RestLaws {
             Register held = held(key);
             if (held.present() != wish) {
                 throw new LawBroken(
-                        "who carries a session along gets what was tapped last",
+                        "the last tap of a user with a session wins",
                         ALL,
                         world.shardOf(key),
                         key + " is " + Story.register(held) + ", last tap: " + (wish ? "like" : "unlike"));
@@ -230,8 +231,8 @@ final class RestLaws {
     }
 
     private boolean clocksAgree() {
-        FaultPlan faults = world.plan.faults();
+        Faults faults = world.plan.faults();
         return 2 * faults.skewMicros() <= world.plan.replicas().maxClockDriftMicros()
-                && faults.weight(FaultPlan.Kind.CLOCK) == 0;
+                && faults.weight(Faults.Kind.CLOCK) == 0;
     }
 }

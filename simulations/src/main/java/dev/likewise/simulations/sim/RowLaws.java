@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What registers and columns may hold: what the applied vector V stands for and, while a snapshot is merged, what V and the
- * snapshot's head stand for together.
+ * What registers and columns may hold: the state of all applied records. During a merge a row may also hold the state
+ * of those records and the snapshot together.
  */
 final class RowLaws {
-    private final Laws laws;
+
     private final PurgeLaws purges;
 
-    RowLaws(Laws laws, PurgeLaws purges) {
-        this.laws = laws;
+    RowLaws(PurgeLaws purges) {
+
         this.purges = purges;
     }
 
@@ -51,7 +51,7 @@ final class RowLaws {
             // A snapshot may have brought a later tap already.
             if (!held.isMerging() || !now.equals(held.ahead().register(key).register())) {
                 throw new LawBroken(
-                        "a record's taps are in the registers when it is in V",
+                        "a record's taps are in the registers when it is applied",
                         node,
                         shard,
                         key + " expected to be written as "
@@ -59,8 +59,8 @@ final class RowLaws {
             }
         }
         commit.columns()
-                .forEach((subject, columns) -> columns.forEach(
-                        (replica, column) -> requireLast(node, shard, subject, replica, column, held)));
+                .forEach((subject, columns) ->
+                        columns.forEach((replica, column) -> requireLast(node, shard, subject, replica, column, held)));
         for (Subject subject : subjects) {
             PnVector columns = store.columns(subject);
             held.stands()
@@ -87,7 +87,7 @@ final class RowLaws {
                                         .seq(after.register().stamp().replica()))));
         if (!fromRecord && !fromChunk) {
             throw new LawBroken(
-                    "a register is the tap with the highest stamp in V, at the place of its record",
+                    "a register is the applied tap with the highest stamp, at the place of its record",
                     node,
                     shard,
                     write.key() + ": wrote " + Story.register(after) + ", " + expected(top, ahead, held));
@@ -161,7 +161,7 @@ final class RowLaws {
         StoredRegister ahead = held.ahead().register(key);
         if (!register.equals(top.register()) && !register.equals(ahead.register())) {
             throw new LawBroken(
-                    "registers are what V stands for",
+                    "registers are what the applied records say",
                     node,
                     shard,
                     key + ": " + Story.register(stored) + ", " + expected(top, ahead, held));
@@ -170,13 +170,14 @@ final class RowLaws {
             ReplicaId origin = register.stamp().replica();
             long carried = register.equals(top.register()) ? top.tombstoneSeq() : ahead.tombstoneSeq();
             long applied = held.state().applied().seq(origin);
-            long most = held.isMerging() ? Math.max(applied, held.head().applied().seq(origin)) : applied;
+            long most =
+                    held.isMerging() ? Math.max(applied, held.head().applied().seq(origin)) : applied;
             if (stored.tombstoneSeq() < carried || stored.tombstoneSeq() > most) {
                 throw new LawBroken(
-                        "a tombstone stands no earlier than at its record, and within V",
+                        "a tombstone stands no earlier than at its record, and within the applied vector",
                         node,
                         shard,
-                        key + ": " + Story.register(stored) + ", carried by " + carried + ", V " + most);
+                        key + ": " + Story.register(stored) + ", carried by " + carried + ", applied " + most);
             }
         }
     }
@@ -186,7 +187,7 @@ final class RowLaws {
         PnCounter expected = held.stands().column(subject, replica);
         if (!column.equals(expected) && !column.equals(held.ahead().column(subject, replica))) {
             throw new LawBroken(
-                    "columns are what V stands for",
+                    "columns are what the applied records say",
                     node,
                     shard,
                     subject + " of " + replica + ": " + column + ", expected " + expected);

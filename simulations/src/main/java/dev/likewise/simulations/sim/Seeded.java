@@ -5,8 +5,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The only source of randomness in the simulator; all its numbers follow from the seed. Each part of the simulator draws from
- * its own generator, made by {@link #split}, so that more draws in one part do not change the others.
+ * The only source of randomness in the simulator; all its numbers follow from the seed. Each part of the simulator
+ * draws from its own generator, made by {@link #split}, so that more draws in one part do not change the others.
  */
 final class Seeded {
     private final SplittableRandom random;

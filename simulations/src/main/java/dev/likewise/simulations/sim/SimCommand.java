@@ -31,7 +31,6 @@ import picocli.CommandLine.Spec;
 public final class SimCommand implements Callable<Integer> {
     private static final long FRESH_SEED_BOUND = 1L << 40;
     private static final long SHRINK_SECONDS = 60;
-    private static final int STORY_LINES = 60;
 
     @Option(names = "--seeds", paramLabel = "N", description = "How many schedules (default: 1000, or 1 with --seed).")
     private Long seeds;
@@ -51,10 +50,10 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--mutations", description = "Break one rule at a time and see that the laws notice.")
     private boolean mutations;
 
-    @Option(names = "--scenario", paramLabel = "NAME", description = "Play one story with a fixed course, or all.")
+    @Option(names = "--scenario", paramLabel = "NAME", description = "Play one scenario with a fixed course, or all.")
     private String scenario;
 
-    @Option(names = "--scenarios", description = "List the stories.")
+    @Option(names = "--scenarios", description = "List the scenarios.")
     private boolean scenarios;
 
     @Option(
@@ -72,7 +71,7 @@ public final class SimCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--seeds: " + seeds + " (expected: 1 or more)");
         }
         if (scenarios) {
-            Scenario.ALL.forEach(one -> print(one, one.about()));
+            Scenarios.ALL.forEach(one -> print(one, one.about()));
             return 0;
         }
         if (scenario != null) {
@@ -94,9 +93,9 @@ public final class SimCommand implements Callable<Integer> {
 
     private List<Scenario> chosen() {
         if (scenario.equals("all")) {
-            return Scenario.ALL;
+            return Scenarios.ALL;
         }
-        return List.of(Scenario.named(scenario)
+        return List.of(Scenarios.named(scenario)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(), "--scenario: " + scenario + " (expected: all, or one of --scenarios)")));
     }
@@ -104,13 +103,13 @@ public final class SimCommand implements Callable<Integer> {
     private static boolean play(List<Scenario> chosen) {
         boolean all = true;
         for (Scenario one : chosen) {
-            Optional<LawBroken> broken = one.run(Mutation.NONE, new Figures());
+            Optional<LawBroken> broken = one.run(Mutation.NONE, new Counters());
             print(
                     one,
                     broken.map(law -> "BROKEN: " + law.law() + ": " + law.getMessage())
                             .orElse("ok"));
             if (broken.isPresent()) {
-                one.story(Mutation.NONE, STORY_LINES).forEach(System.out::println);
+                one.story(Mutation.NONE, Swarm.STORY_LINES).forEach(System.out::println);
                 all = false;
             }
         }

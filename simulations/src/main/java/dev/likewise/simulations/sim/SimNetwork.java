@@ -1,6 +1,6 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class SimNetwork {
         ends.removeIf(end -> !end.isOpen());
         ends.add(dialled);
         ends.add(accepted);
-        world.figures.increment(Figure.LINKS);
+        world.counters.increment(Counter.LINKS);
         to.connected(accepted, from.node.address(), false);
         from.after(back, () -> {
             if (dialled.isOpen()) {
@@ -246,8 +246,8 @@ final class SimNetwork {
     }
 
     /**
-     * One direction of a connection. An ordered connection keeps its frames in a line, also while the direction is cut. In
-     * a connection without order each frame travels alone, and may be lost, doubled or overtaken.
+     * One direction of a connection. An ordered connection keeps its frames in a line, also while the direction is cut.
+     * In a connection without order each frame travels alone, and may be lost, doubled or overtaken.
      */
     private final class Pipe {
         private static final int RETRY_MICROS = 50_000;
@@ -272,7 +272,7 @@ final class SimNetwork {
         private void frame(byte[] bytes) {
             if (plan.ordered()) {
                 if (lineBytes + bytes.length > plan.bufferBytes()) {
-                    world.figures.increment(Figure.FRAMES_LOST);
+                    world.counters.increment(Counter.FRAMES_LOST);
                     return;
                 }
                 lineBytes += bytes.length;
@@ -282,7 +282,7 @@ final class SimNetwork {
             int copies = random.chance(plan.doublePercent()) ? 2 : 1;
             for (int i = 0; i < copies; i++) {
                 if (random.chance(plan.lossPercent())) {
-                    world.figures.increment(Figure.FRAMES_LOST);
+                    world.counters.increment(Counter.FRAMES_LOST);
                 } else {
                     travel(new Parcel(bytes, null, readyAt()));
                 }
@@ -341,7 +341,7 @@ final class SimNetwork {
                 if (!broken && !cuts.isCut(source.node(), target.node())) {
                     deliver(parcel);
                 } else if (!broken) {
-                    world.figures.increment(Figure.FRAMES_LOST);
+                    world.counters.increment(Counter.FRAMES_LOST);
                 }
             });
         }

@@ -5,15 +5,15 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.Replica.Beginning;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * One node: everything that outlives its process. Its disk keeps what was synced, unless {@link Lives} destroys it. A node
- * that starts over begins a new life: it has another replica id and an empty store.
+ * One node: everything that outlives its process. Its disk keeps what was synced, unless {@link Disasters} destroys it.
+ * A node that starts over is a new incarnation: it has another replica id and an empty store.
  */
 final class SimNode {
     private static final List<String> REGIONS = List.of("af", "ap", "ca", "eu", "me", "sa", "us", "za");
@@ -37,9 +37,9 @@ final class SimNode {
     private int moves;
     private boolean absent;
     private final Deque<Aside> asides = new ArrayDeque<>();
-    private int lives = 1;
+    private int incarnation = 1;
 
-    /** The store of an earlier life, set aside. */
+    /** The store of an earlier incarnation, set aside. */
     record Aside(ReplicaId id, MemoryNodeStore store) {}
 
     SimNode(World world, int index, List<String> peers, boolean joins, Seeded random) {
@@ -72,7 +72,7 @@ final class SimNode {
         return moves == 0 ? addressOf(index) : regionOf(index) + ":" + (7_000 + moves);
     }
 
-    /** Whether an address leads to this node: the announced one does, and the configured one. */
+    /** Whether an address leads to this node: the announced one does, and the concounterd one. */
     boolean isAt(String address) {
         return address.equals(address()) || address.equals(addressOf(index));
     }
@@ -107,14 +107,14 @@ final class SimNode {
 
     /** The node has everything that its cluster has. From now on an empty shard is a shard without data. */
     void joined() {
-        world.figures.add(Figure.JOINS, joins ? store.shards() : 0);
+        world.counters.add(Counter.JOINS, joins ? store.shards() : 0);
         joins = false;
     }
 
     /** Starts a process, unless one runs or there is no machine. */
     void boot() {
         if (process == null && !absent) {
-            if (world.lives != null && store.members().isRetired(id)) {
+            if (world.disasters != null && store.members().isRetired(id)) {
                 startOver();
             }
             dark = false;
@@ -141,8 +141,8 @@ final class SimNode {
      */
     void crash(int keep, boolean machineToo) {
         int unsynced = store.unsynced();
-        world.figures.increment(Figure.CRASHES);
-        world.figures.add(Figure.COMMITS_LOST, unsynced - keep);
+        world.counters.increment(Counter.CRASHES);
+        world.counters.add(Counter.COMMITS_LOST, unsynced - keep);
         world.story.tell(
                 index,
                 () -> "crashes, losing " + (unsynced - keep) + " of " + unsynced + " commits that were not synced");
@@ -152,7 +152,7 @@ final class SimNode {
 
     /** Stops the process in order: it syncs and answers what it has taken, and tells its peers. */
     void stop() {
-        world.figures.increment(Figure.STOPS);
+        world.counters.increment(Counter.STOPS);
         world.story.tell(index, () -> "stops");
         if (process.drainAndStop()) {
             end(store.reopen());
@@ -216,7 +216,7 @@ final class SimNode {
         return asides;
     }
 
-    /** Begins another life, because the disk is in doubt; only while no process runs. */
+    /** Begins another incarnation, because the disk is in doubt; only while no process runs. */
     void startOver() {
         MemberTable members = store.members().with(id, store.members().get(id).asRetired());
         if (members.active().isEmpty()) {
@@ -230,8 +230,8 @@ final class SimNode {
     }
 
     private void begin(MemoryNodeStore with, ReplicaId old, boolean joining) {
-        lives++;
-        id = ReplicaId.of(old.region(), old.node(), index + "x" + lives);
+        incarnation++;
+        id = ReplicaId.of(old.region(), old.node(), index + "x" + incarnation);
         store = with;
         joins = joining;
         founds = false;

@@ -13,7 +13,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.StoreException;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * One run of one node: production links, drivers and replicas on virtual time. It keeps the driver's contract of {@link
@@ -34,11 +33,10 @@ final class SimProcess implements LinkDriver {
     final Seeded random;
     private final World world;
     private final Gossip gossip;
-    private final List<ShardWriter> writers = new ArrayList<>();
     private final List<ShardView> views = new ArrayList<>();
     private final NavigableMap<Long, SimNetwork.End> ends = new TreeMap<>();
     private final Set<Attempt> unanswered = new LinkedHashSet<>();
-    private final SyncStage sync;
+    private final StepScheduler steps;
     private final TapRecovery recovery;
     private MemberTable members;
     private boolean alive = true;
@@ -50,15 +48,9 @@ final class SimProcess implements LinkDriver {
         this.world = world;
         this.node = node;
         this.random = random;
-        this.sync = new SyncStage(world, this);
+        this.steps = new StepScheduler(world, this);
         this.members = node.store().members();
-        List<Integer> shards = IntStream.range(0, world.shards()).boxed().toList();
-        if (world.plan.driver().oneWriter()) {
-            writers.add(new ShardWriter(world, this, sync, shards));
-        } else {
-            shards.forEach(shard -> writers.add(new ShardWriter(world, this, sync, List.of(shard))));
-        }
-        writers.forEach(writer -> writer.load(members, views::add));
+        steps.load(members, views::add);
         Plan.Links links = world.plan.links();
         GossipSettings settings = new GossipSettings(
                 "sim",
@@ -90,13 +82,9 @@ final class SimProcess implements LinkDriver {
         after(1_000L * world.plan.driver().tickMillis(), this::tickShards);
     }
 
-    private ShardWriter writerOf(int shard) {
-        return writers.get(world.plan.driver().oneWriter() ? 0 : shard);
-    }
-
     /** The number of inputs that wait for a shard's writer. */
     int waiting(int shard) {
-        return writerOf(shard).waiting();
+        return steps.writerOf(shard).waiting();
     }
 
     boolean isAlive() {
@@ -154,10 +142,10 @@ final class SimProcess implements LinkDriver {
 
     void received(long link, byte[] bytes) {
         run(() -> {
-            world.figures.increment(Figure.FRAMES);
+            world.counters.increment(Counter.FRAMES);
             world.story.digest(Arrays.hashCode(bytes));
             Frame frame = parse(bytes);
-            world.figures.add(Figure.RECORDS_RECEIVED, frame.getRecords().getRecordsCount());
+            world.counters.add(Counter.RECORDS_RECEIVED, frame.getRecords().getRecordsCount());
             gossip.received(node.clock.now(), link, frame);
         });
     }
@@ -203,7 +191,7 @@ final class SimProcess implements LinkDriver {
 
     @Override
     public void deliver(int shard, Input input) {
-        writerOf(shard).put(shard, input);
+        steps.writerOf(shard).put(shard, input);
     }
 
     @Override
@@ -277,7 +265,7 @@ final class SimProcess implements LinkDriver {
 
     void publish(ShardView view) {
         views.set(view.shard(), view);
-        if (world.lives != null && !isJoining()) {
+        if (world.disasters != null && !isJoining()) {
             node.joined();
         }
         recovery.goOn();
@@ -286,7 +274,7 @@ final class SimProcess implements LinkDriver {
     /** A step found a fault of a peer, or of this replica. */
     void blamed(Outcome.Fault fault) {
         if (fault.kind() == Outcome.Fault.Kind.FORKED && !members.isRetired(fault.origin())) {
-            world.figures.increment(Figure.FORKS);
+            world.counters.increment(Counter.FORKS);
             retire(fault.origin());
         }
         if (fault.kind().isDoubt()) {
@@ -296,8 +284,8 @@ final class SimProcess implements LinkDriver {
 
     /** This replica must not go on, because its disk is in doubt. */
     private void doubt(String why) {
-        if (world.lives != null) {
-            world.lives.doubted(this, why);
+        if (world.disasters != null) {
+            world.disasters.doubted(this, why);
         }
     }
 
@@ -316,10 +304,10 @@ final class SimProcess implements LinkDriver {
 
     /** The store has failed. No effect happens until it works again; then all replicas are made again. */
     void storeFailed(boolean inSync, StoreException why) {
-        world.figures.increment(Figure.STORE_FAULTS);
+        world.counters.increment(Counter.STORE_FAULTS);
         world.story.tell(node.index, () -> "store fails: " + why.getMessage());
         storeWorks = false;
-        sync.abandon();
+        steps.abandon();
         after(random.between(1, RECOVERY_MAX_MICROS), () -> recover(inSync));
     }
 
@@ -333,20 +321,15 @@ final class SimProcess implements LinkDriver {
         world.story.tell(node.index, () -> "store works again");
         storeWorks = true;
         saveMembers();
-        writers.forEach(writer -> writer.load(members, this::publish));
-        writers.forEach(ShardWriter::planTurn);
+        steps.load(members, this::publish);
+        steps.resume();
     }
 
     /** Handles all inputs, syncs, releases the effects and leaves the peers; false if the process crashed meanwhile. */
     boolean drainAndStop() {
         pausedUntil = 0;
-        while (alive && storeWorks && !(sync.isIdle() && writers.stream().allMatch(ShardWriter::isIdle))) {
-            writers.forEach(writer -> {
-                if (alive) {
-                    writer.turn();
-                }
-            });
-            sync.finishNow();
+        while (alive && storeWorks && !steps.isIdle()) {
+            steps.finishNow();
         }
         if (alive) {
             gossip.stop(node.clock.now());

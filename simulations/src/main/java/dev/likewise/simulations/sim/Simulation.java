@@ -2,13 +2,14 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.replication.replica.ShardView;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
- * One schedule. First a phase with faults, in which nothing acknowledged may be lost. Then all faults are healed, and the
- * cluster must converge.
+ * One schedule. First a phase with faults, in which nothing acknowledged may be lost. Then all faults are healed, and
+ * the cluster must converge.
  */
 class Simulation {
     private static final long STEP_MILLIS = 50;
@@ -103,8 +104,8 @@ class Simulation {
     private void awaitRest(BooleanSupplier atRest) {
         long bound = world.plan.healMillis(world.laws.history.records());
         long took = await(atRest, bound);
-        world.figures.add(Figure.HEAL_MILLIS, took);
-        world.figures.max(Figure.HEAL_PERCENT_MAX, 100 * took / bound);
+        world.counters.add(Counter.HEAL_MILLIS, took);
+        world.counters.max(Counter.HEAL_PERCENT_MAX, 100 * took / bound);
     }
 
     /** Runs until the cluster is at rest, and returns how many virtual milliseconds that took. */
@@ -121,8 +122,8 @@ class Simulation {
     }
 
     final void countEvents() {
-        world.figures.add(Figure.EVENTS, world.time.count());
-        world.figures.add(Figure.VIRTUAL_MILLIS, world.time.millis());
+        world.counters.add(Counter.EVENTS, world.time.count());
+        world.counters.add(Counter.VIRTUAL_MILLIS, world.time.millis());
     }
 
     /** Within a few heartbeats every node knows that it is up to date. */
@@ -133,15 +134,15 @@ class Simulation {
         long bound = world.time.millis() + 3 * world.plan.links().heartbeatMillis() + 5_000;
         while (!rest.isFresh(until)) {
             if (world.time.millis() > bound) {
-                throw new LawBroken("after the heal everybody knows that it is up to date", state());
+                throw new LawBroken("after the heal every node knows that it is up to date", state());
             }
             runFor(STEP_MILLIS);
         }
     }
 
     /**
-     * Waits for the last acknowledgements, for dials from before the heal, and for one more dial to each dead address. After
-     * the next heartbeat every node knows what every other node has, and only heartbeats and digests may be sent.
+     * Waits for the last acknowledgements, for dials from before the heal, and for one more dial to each dead address.
+     * After the next heartbeat every node knows what every other node has, and only heartbeats and digests may be sent.
      */
     private void expectQuiet() {
         Plan.Links links = world.plan.links();
@@ -177,5 +178,89 @@ class Simulation {
                 .filter(attempt -> attempt.state() == Attempt.State.PENDING)
                 .forEach(attempt -> state.append(attempt).append("; "));
         return state.toString();
+    }
+
+    /** The two kinds of schedules. Each seed is played as both. */
+    enum Course {
+        /** Disks keep what was synced. {@link Laws} judge by what the disks hold. */
+        SOUND_DISKS,
+        /** Disks are lost, rolled back, restored and copied, and replicas are retired. {@link DisasterLaws} judge. */
+        DISASTERS;
+
+        /** The schedule of a seed. */
+        Simulation of(long seed, Mutation mutation, boolean told) {
+            Seeded random = new Seeded(seed);
+            Plan plan = Plan.draw(random.split());
+            return this == SOUND_DISKS
+                    ? new Simulation(plan, mutation, random, told)
+                    : new WithDisasters(
+                            plan.with(plan.faults().withoutAbsence()),
+                            Disasters.Plan.draw(random.split()),
+                            mutation,
+                            random,
+                            told);
+        }
+
+        /** A schedule in which nothing happens by itself, for a scenario. */
+        Simulation of(Plan plan, Mutation mutation, Seeded random, boolean told) {
+            return this == SOUND_DISKS
+                    ? new Simulation(plan, mutation, random, told)
+                    : new WithDisasters(plan, Disasters.Plan.NOTHING, mutation, random, told);
+        }
+    }
+
+    /** A schedule in which {@link Disasters} destroys disks and retires replicas, besides all other faults. */
+    private static final class WithDisasters extends Simulation {
+        private static final int BOUND_FACTOR = 4;
+
+        private final Disasters.Plan plan;
+        private final DisasterLaws laws;
+        private final Seeded boots;
+
+        WithDisasters(Plan drawn, Disasters.Plan disasters, Mutation mutation, Seeded random, boolean told) {
+            super(drawn.withJoiners(drawn.joiners() + disasters.spares()), mutation, random, told);
+            plan = disasters;
+            laws = new DisasterLaws(world, workload);
+            world.judge = laws;
+            world.disasters = new Disasters(world, disasters, laws, random.split());
+            boots = random.split();
+            // A new node must find a peer, whichever nodes are gone by then.
+            List<String> all = IntStream.range(0, world.plan.nodes())
+                    .mapToObj(SimNode::addressOf)
+                    .toList();
+            world.nodes.forEach(node -> node.peers = all);
+        }
+
+        @Override
+        void run() {
+            int machines = world.nodes.size() - plan.spares();
+            world.nodes.subList(machines, world.nodes.size()).forEach(SimNode::vanish);
+            boot();
+            bootLater(world.nodes.subList(world.plan.founders(), machines), boots);
+            workload.start();
+            faults.start();
+            world.disasters.start();
+            runFor(world.plan.safetyMillis());
+            heal();
+            converge();
+        }
+
+        @Override
+        void heal() {
+            world.disasters.heal();
+            super.heal();
+        }
+
+        @Override
+        void converge() {
+            await(laws::isAtRest, BOUND_FACTOR * world.plan.healMillis(laws.commits()));
+            laws.checkRest();
+            countEvents();
+        }
+
+        @Override
+        String state() {
+            return super.state() + world.disasters.state();
+        }
     }
 }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The events of a schedule, for a person. Only the second run of a failed seed keeps them, because text costs more than the
- * simulation itself. Every run keeps a digest of its events: the same seed must give the same digest.
+ * The events of a schedule, for a person. Only the second run of a failed seed keeps them, because text costs more than
+ * the simulation itself. Every run keeps a digest of its events: the same seed must give the same digest.
  */
 final class Story {
     private static final int LINES_MAX = 20_000;

@@ -1,17 +1,24 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.simulations.sim.Plan.Faults;
+import dev.likewise.simulations.sim.Simulation.Course;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Runs many schedules, and reports the first one that breaks a law. */
 public final class Swarm {
-    private static final int STORY_LINES = 60;
+    static final int STORY_LINES = 60;
+    private static final int SEEDS_PER_REDUCTION = 12;
     private static final long PROGRESS_NANOS = 10_000_000_000L;
 
     private final PrintStream out;
-    private final Figures figures = new Figures();
+    private final Counters counters = new Counters();
     private long schedules;
 
     public Swarm(PrintStream out) {
@@ -36,7 +43,7 @@ public final class Swarm {
         for (long seed = first; seed < first + count && System.nanoTime() < deadlineNanos; seed++) {
             for (Course course : Course.values()) {
                 schedules++;
-                Optional<Failure> failure = run(seed, course, Mutation.NONE, figures);
+                Optional<Failure> failure = run(seed, course, Mutation.NONE, counters);
                 if (failure.isPresent()) {
                     tell(failure.get(), Mutation.NONE);
                     if (shrinkSeconds > 0 && course == Course.SOUND_DISKS) {
@@ -54,8 +61,8 @@ public final class Swarm {
         return true;
     }
 
-    /** Runs one schedule, and adds its events to {@code figures}. */
-    static Optional<Failure> run(long seed, Course course, Mutation mutation, Figures figures) {
+    /** Runs one schedule, and adds its events to {@code counters}. */
+    static Optional<Failure> run(long seed, Course course, Mutation mutation, Counters counters) {
         Simulation simulation = course.of(seed, mutation, false);
         try {
             simulation.run();
@@ -63,7 +70,7 @@ public final class Swarm {
         } catch (LawBroken broken) {
             return Optional.of(new Failure(seed, course, broken));
         } finally {
-            figures.addAll(simulation.world.figures);
+            counters.addAll(simulation.world.counters);
         }
     }
 
@@ -83,9 +90,9 @@ public final class Swarm {
 
     /** Where the laws notice a mutation, and which law does; empty if none does. */
     static Optional<String> noticed(Mutation mutation) {
-        Optional<Scenario> scenario = Scenario.named(mutation.scenario());
+        Optional<Scenario> scenario = Scenarios.named(mutation.scenario());
         return scenario.isPresent()
-                ? scenario.get().run(mutation, new Figures()).map(broken -> mutation.scenario() + ": " + broken.law())
+                ? scenario.get().run(mutation, new Counters()).map(broken -> mutation.scenario() + ": " + broken.law())
                 : firstNoticed(mutation)
                         .map(failure -> "seed " + failure.seed() + ": "
                                 + failure.broken().law());
@@ -94,18 +101,9 @@ public final class Swarm {
     /** The first seed, from 1, in which the laws notice a mutation. */
     static Optional<Failure> firstNoticed(Mutation mutation) {
         return LongStream.rangeClosed(1, mutation.seeds())
-                .mapToObj(seed -> run(seed, mutation.course(), mutation, new Figures()))
+                .mapToObj(seed -> run(seed, mutation.course(), mutation, new Counters()))
                 .flatMap(Optional::stream)
                 .findFirst();
-    }
-
-    private void shrink(Failure failure, long seconds) {
-        Seeded random = new Seeded(failure.seed());
-        Shrinker.Case whole = new Shrinker.Case(failure.seed(), Plan.draw(random.split()));
-        long deadline = System.nanoTime() + seconds * 1_000_000_000;
-        Shrinker.Case small = new Shrinker(Mutation.NONE, failure.broken().law(), deadline).shrink(whole);
-        out.println("smaller, from seed " + small.seed() + ": " + small.plan());
-        tellStory(small.simulation(Mutation.NONE, true));
     }
 
     /** Prints the seed, the law, the story, and the command that runs the seed again. */
@@ -141,6 +139,82 @@ public final class Swarm {
                 schedules,
                 seconds,
                 schedules * 60 / seconds,
-                figures);
+                counters);
+    }
+
+    // ---- shrinking ----
+
+    /** A seed with a plan of its own, in place of the plan that the seed would draw. */
+    private record Case(long seed, Plan plan) {
+        Simulation simulation(boolean told) {
+            Seeded random = new Seeded(seed);
+            random.split();
+            return new Simulation(plan, Mutation.NONE, random, told);
+        }
+
+        boolean breaks(String law) {
+            try {
+                simulation(false).run();
+                return false;
+            } catch (LawBroken broken) {
+                return broken.law().equals(law);
+            }
+        }
+    }
+
+    /**
+     * Looks for a smaller schedule that breaks the same law. It removes nodes, shards, kinds of faults, taps and time,
+     * one after the other. Each change of the plan changes all random numbers, so it tries a few seeds for each.
+     */
+    private void shrink(Failure failure, long seconds) {
+        long deadline = System.nanoTime() + seconds * 1_000_000_000;
+        Case smallest = new Case(failure.seed(), Plan.draw(new Seeded(failure.seed()).split()));
+        Case before;
+        do {
+            before = smallest;
+            for (UnaryOperator<Plan> reduction : reductions()) {
+                smallest = reduce(
+                        smallest,
+                        reduction.apply(smallest.plan()),
+                        failure.broken().law(),
+                        deadline);
+            }
+        } while (!smallest.equals(before));
+        out.println("smaller, from seed " + smallest.seed() + ": " + smallest.plan());
+        tellStory(smallest.simulation(true));
+    }
+
+    /** A case with the smaller plan that breaks the law; {@code now} if the search finds none. */
+    private static Case reduce(Case now, Plan smaller, String law, long deadlineNanos) {
+        for (int i = 0;
+                i < SEEDS_PER_REDUCTION && !smaller.equals(now.plan()) && System.nanoTime() < deadlineNanos;
+                i++) {
+            Case candidate = new Case(now.seed() + i, smaller);
+            if (candidate.breaks(law)) {
+                return candidate;
+            }
+        }
+        return now;
+    }
+
+    private static List<UnaryOperator<Plan>> reductions() {
+        List<UnaryOperator<Plan>> all = new ArrayList<>();
+        all.add(now -> now.with(Faults.NONE));
+        all.add(now -> now.withJoiners(0));
+        all.add(now -> now.withJoiners(Math.max(0, now.joiners() - 1)));
+        all.add(now -> now.withFounders(2));
+        all.add(now -> now.withFounders(Math.max(1, now.founders() - 1)));
+        all.add(now -> now.with(new ShardPlacement(1, 1)));
+        all.add(now -> now.with(Plan.Network.CALM));
+        all.add(now -> now.with(Plan.Driver.QUICK));
+        all.add(now -> now.with(now.work(), Math.max(100, now.safetyMillis() / 2)));
+        all.add(now -> now.with(now.work().withTaps(now.work().taps() / 2), now.safetyMillis()));
+        all.add(now -> now.with(now.work().withTaps(Math.max(0, now.work().taps() - 1)), now.safetyMillis()));
+        all.add(now -> now.with(now.work().plain(), now.safetyMillis()));
+        all.add(now -> now.with(now.faults().withoutPoints()));
+        for (Faults.Kind kind : Faults.Kind.values()) {
+            all.add(now -> now.with(now.faults().without(kind)));
+        }
+        return all;
     }
 }

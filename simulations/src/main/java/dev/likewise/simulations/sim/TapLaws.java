@@ -55,7 +55,7 @@ final class TapLaws {
         Register register = attempt.result().register();
         Stamp stamp = register.stamp();
         require(register.present() == attempt.present(), "a tap is what was asked", node, shard, attempt);
-        require(stamp.replica().equals(node.id), "a stamp names who took the tap", node, shard, attempt);
+        require(stamp.replica().equals(node.id), "a stamp names the replica that took the tap", node, shard, attempt);
         Stamp last = answered.get(node.index).getOrDefault(attempt.key(), Stamp.NEVER);
         require(stamp.isAfter(last), "the stamps of local taps rise per key", node, shard, attempt);
         HybridTimestamp limit = new HybridClock(world.plan.replicas().maxClockDriftMicros(), HybridTimestamp.ZERO)
@@ -124,7 +124,10 @@ final class TapLaws {
                     .stamp();
             if (stamp.isAfter(held)) {
                 throw new LawBroken(
-                        "an acknowledged tap survives", node, shard, key + ": answered " + stamp + ", now holds " + held);
+                        "an acknowledged tap survives",
+                        node,
+                        shard,
+                        key + ": answered " + stamp + ", now holds " + held);
             }
         });
     }

@@ -6,7 +6,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recovers taps that only a store of an earlier life holds, as soon as the node has joined. After a crash the recovery of
- * that store starts again.
+ * Recovers taps that only the store of an earlier incarnation holds, as soon as the node has joined. After a crash the
+ * recovery of that store starts again.
  */
 final class TapRecovery {
-    /** A tap that an earlier life of the node took. */
+    /** A tap that an earlier incarnation of the node took. */
     static final class Recovered extends Input.Tap {
         private final LostTaps.Tap lost;
 
@@ -57,7 +57,7 @@ final class TapRecovery {
                 some.get().forEach(tap -> taps.add(new Recovered(tap)));
             }
             if (!lost.unjudged().isEmpty()) {
-                world.lives.unjudged(keysBelowHorizon(aside));
+                world.disasters.unjudged(keysBelowHorizon(aside));
             }
         }
         underWay = taps.size();
@@ -79,7 +79,7 @@ final class TapRecovery {
         return world.mutation.unsent(old, aside.id(), fresh, fresh.state());
     }
 
-    /** The keys whose registers may have been purged here, so that nobody can tell which tap is newer. */
+    /** The keys whose registers may have been purged here, so that the recovery cannot tell which tap is newer. */
     private Set<RegisterKey> keysBelowHorizon(SimNode.Aside aside) {
         Set<RegisterKey> keys = new HashSet<>();
         for (int shard = 0; shard < aside.store().shards(); shard++) {
@@ -94,11 +94,11 @@ final class TapRecovery {
     }
 
     void answered(Recovered recovered, TapResult result) {
-        world.figures.increment(Figure.RETAKEN);
+        world.counters.increment(Counter.RECOVERED);
         world.story.tell(
                 node.index,
-                () -> "took again " + recovered.lost + ": " + result.kind() + " " + Story.register(result.register()));
-        world.lives.retook(node, recovered.lost, result);
+                () -> "recovered " + recovered.lost + ": " + result.kind() + " " + Story.register(result.register()));
+        world.disasters.recovered(node, recovered.lost, result);
         ended();
     }
 

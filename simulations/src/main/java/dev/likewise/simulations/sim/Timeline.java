@@ -3,7 +3,9 @@ package dev.likewise.simulations.sim;
 import dev.likewise.replication.replica.Now;
 import java.util.PriorityQueue;
 
-/** Virtual time: planned actions, in order. Two actions of the same moment run in the order in which they were planned. */
+/**
+ * Virtual time: planned actions, in order. Two actions of the same moment run in the order in which they were planned.
+ */
 final class Timeline {
     private record Entry(long at, long order, Runnable action) implements Comparable<Entry> {
         @Override

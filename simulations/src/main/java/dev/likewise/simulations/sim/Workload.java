@@ -2,7 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class Workload {
 
     /** One tap of a user, with retries. */
     void tap(RegisterKey key, boolean present, int node, long ageMicros, boolean withSession) {
-        world.figures.increment(Figure.TAPS);
+        world.counters.increment(Counter.TAPS);
         Client client = clients.computeIfAbsent(key, first -> new Client());
         client.clean &= client.open == 0 && ageMicros == 0 && (withSession || !client.any);
         client.last = present;
@@ -114,7 +114,7 @@ final class Workload {
 
     private void answered(Client client, Attempt attempt) {
         client.open--;
-        world.figures.increment(Figure.ANSWERED);
+        world.counters.increment(Counter.ANSWERED);
         if (attempt.isWritten()) {
             client.session = HybridTimestamp.max(client.session, attempt.time());
         } else {
@@ -126,9 +126,9 @@ final class Workload {
         Client client = clients.get(attempt.key());
         client.open--;
         client.clean = false;
-        world.figures.increment(Figure.UNKNOWN);
+        world.counters.increment(Counter.UNKNOWN);
         if (retries > 0 && !over && random.chance(plan.retryPercent())) {
-            world.figures.increment(Figure.RETRIES);
+            world.counters.increment(Counter.RETRIES);
             int node = random.below(world.plan.nodes());
             submit(attempt.key(), attempt.present(), node, attempt.age, attempt.session(), retries - 1);
         }
@@ -152,14 +152,14 @@ final class Workload {
     static Map<RegisterKey, Attempt> winners(Stream<Attempt> attempts) {
         Map<RegisterKey, Attempt> winners = new TreeMap<>();
         attempts.filter(Attempt::isWritten)
-                .forEach(attempt ->
-                        winners.merge(attempt.key(), attempt, (a, b) -> b.stamp().isAfter(a.stamp()) ? b : a));
+                .forEach(attempt -> winners.merge(
+                        attempt.key(), attempt, (a, b) -> b.stamp().isAfter(a.stamp()) ? b : a));
         return winners;
     }
 
     /**
-     * The last tap of each key whose user waited for every answer and carried the session along. For such a user the last
-     * tap must win, whichever node took it.
+     * The last tap of each key whose user waited for every answer and carried the session along. For such a user the
+     * last tap must win, whichever node took it.
      */
     Map<RegisterKey, Boolean> lastWishes() {
         Map<RegisterKey, Boolean> wishes = new TreeMap<>();

@@ -20,9 +20,6 @@ final class World {
         /** A shard hears who the members are. */
         default void members(SimNode node, int shard, MemberTable table) {}
 
-        /** A shard's replica is made from what the store holds. */
-        default void made(SimNode node, int shard) {}
-
         /** A replica has made a step. */
         void stepped(SimNode node, int shard, Now now, List<Input> inputs, Outcome outcome);
 
@@ -51,19 +48,19 @@ final class World {
     final Plan plan;
     final Mutation mutation;
     final Timeline time = new Timeline();
-    final Figures figures = new Figures();
+    final Counters counters = new Counters();
     final Story story;
     final List<SimNode> nodes = new ArrayList<>();
     final Laws laws;
 
-    /** {@link #laws}, or {@link LifeLaws} where disks are lost. */
+    /** {@link #laws}, or {@link DisasterLaws} where disks are lost. */
     Judge judge;
 
     final SimNetwork network;
     final Crashes crashes;
 
     /** Destroys disks and retires replicas; null where disks are sound. */
-    Lives lives;
+    Disasters disasters;
 
     World(Plan plan, Mutation mutation, Seeded random, boolean told) {
         this.plan = plan;
@@ -81,9 +78,10 @@ final class World {
     }
 
     /**
-     * Each founder knows an earlier one, so that all are connected; some know more. All founders know all founders in two
-     * cases. Where a link stays cut or a node stays down, a node could else lose its only peer. Where tombstones are purged,
-     * a node could else purge before it has heard of another founder, and would have to make that founder start over.
+     * Each founder knows an earlier one, so that all are connected; some know more. All founders know all founders in
+     * two cases. Where a link stays cut or a node stays down, a node could else lose its only peer. Where tombstones
+     * are purged, a node could else purge before it has heard of another founder, and would have to make that founder
+     * start over.
      */
     private List<String> peersOf(int index, Seeded random) {
         TreeSet<String> peers = new TreeSet<>();

@@ -17,7 +17,7 @@ class CountingCasesTest {
         Plan plan = Plan.calm(5).with(new ShardPlacement(3, 2)).with(taps, 4_000);
         Simulation simulation = new Simulation(plan, Mutation.NONE, new Seeded(1), false);
         simulation.run();
-        assertThat(simulation.world.figures.of(Figures.Figure.ANSWERED)).isEqualTo(400);
+        assertThat(simulation.world.counters.of(Counters.Counter.ANSWERED)).isEqualTo(400);
     }
 
     @Test
@@ -64,7 +64,7 @@ class CountingCasesTest {
         }
         cluster.run(8_000);
         cluster.converge();
-        assertThat(cluster.world.figures.of(Figures.Figure.RETRIES)).isPositive();
+        assertThat(cluster.world.counters.of(Counters.Counter.RETRIES)).isPositive();
         assertThat(cluster.counts()).containsOnly(20L);
     }
 

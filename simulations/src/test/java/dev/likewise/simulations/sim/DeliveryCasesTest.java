@@ -23,7 +23,7 @@ class DeliveryCasesTest {
             cluster.run(3_000);
             cluster.converge();
             assertThat(cluster.counts()).containsOnly(12L);
-            assertThat(cluster.world.figures.of(Figures.Figure.STORE_FAULTS)).isPositive();
+            assertThat(cluster.world.counters.of(Counters.Counter.STORE_FAULTS)).isPositive();
         }
     }
 

@@ -2,7 +2,7 @@ package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import org.junit.jupiter.api.Test;
 
 /** What the protocol does not do while all is well. */
@@ -15,10 +15,10 @@ class QuietTest {
             cluster.run(20);
         }
         cluster.converge();
-        Figures figures = cluster.world.figures;
+        Counters counters = cluster.world.counters;
         long own = cluster.world.laws.history.records();
-        assertThat(figures.of(Figure.RECORDS)).isEqualTo(5 * own);
-        assertThat(figures.of(Figure.RECORDS_RECEIVED)).isEqualTo(4 * own);
-        assertThat(figures.of(Figure.PULLS)).isZero();
+        assertThat(counters.of(Counter.RECORDS)).isEqualTo(5 * own);
+        assertThat(counters.of(Counter.RECORDS_RECEIVED)).isEqualTo(4 * own);
+        assertThat(counters.of(Counter.PULLS)).isZero();
     }
 }

@@ -14,8 +14,8 @@ class ScenarioTest {
     @ParameterizedTest
     @MethodSource("names")
     void storyComesToAGoodEnd(String name) {
-        Scenario scenario = Scenario.named(name).orElseThrow();
-        Optional<LawBroken> broken = scenario.run(Mutation.NONE, new Figures());
+        Scenario scenario = Scenarios.named(name).orElseThrow();
+        Optional<LawBroken> broken = scenario.run(Mutation.NONE, new Counters());
         assertThat(broken)
                 .as(() -> broken.map(law -> law.law() + ": " + law.getMessage()).orElse("")
                         + String.join("\n", scenario.story(Mutation.NONE, 60)))
@@ -23,7 +23,7 @@ class ScenarioTest {
     }
 
     static Stream<String> names() {
-        return Scenario.ALL.stream().map(Scenario::name);
+        return Scenarios.ALL.stream().map(Scenario::name);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.simulations.sim.Simulation.Course;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

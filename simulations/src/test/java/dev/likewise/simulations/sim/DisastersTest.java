@@ -2,33 +2,34 @@ package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.Simulation.Course;
 import org.junit.jupiter.api.Test;
 
 /** Schedules in which disks are lost, rolled back, restored and copied, and replicas retired. */
-class LivesTest {
+class DisastersTest {
     private static final long SEEDS = 60;
 
     @Test
     void theyHappenAndAllLawsHold() {
-        Figures figures = new Figures();
+        Counters counters = new Counters();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            assertThat(Swarm.run(seed, Course.LIVES, Mutation.NONE, figures))
+            assertThat(Swarm.run(seed, Course.DISASTERS, Mutation.NONE, counters))
                     .as("seed %s", seed)
                     .isEmpty();
         }
-        for (Figure figure : new Figure[] {
-            Figure.LOST, Figure.ROLLED_BACK, Figure.RESTORED, Figure.COPIED, Figure.RETIRED, Figure.STARTED_OVER
+        for (Counter counter : new Counter[] {
+            Counter.LOST, Counter.ROLLED_BACK, Counter.RESTORED, Counter.COPIED, Counter.RETIRED, Counter.STARTED_OVER
         }) {
-            assertThat(figures.of(figure)).as(figure.name()).isPositive();
+            assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
-        assertThat(figures.of(Figure.RETAKEN)).isPositive();
+        assertThat(counters.of(Counter.RECOVERED)).isPositive();
     }
 
     /** In it a node starts over and loses its disk before it has joined: nobody else knows that its former life is over. */
     @Test
     void whoLosesItsDiskWhileItStartsOverIsRetiredWithItsFormerLife() {
-        assertThat(Swarm.run(638_558_848L, Course.LIVES, Mutation.NONE, new Figures()))
+        assertThat(Swarm.run(638_558_848L, Course.DISASTERS, Mutation.NONE, new Counters()))
                 .isEmpty();
     }
 
@@ -41,7 +42,7 @@ class LivesTest {
     }
 
     private static long digest(long seed) {
-        Simulation simulation = Course.LIVES.of(seed, Mutation.NONE, false);
+        Simulation simulation = Course.DISASTERS.of(seed, Mutation.NONE, false);
         simulation.run();
         return simulation.world.story.digest();
     }

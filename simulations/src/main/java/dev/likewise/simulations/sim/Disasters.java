@@ -4,7 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Loses, rolls back, restores and copies disks, and retires replicas. Nodes that must not go on start over, each with a new
- * life. Only one such event is under way at a time: the next one comes when all nodes agree on the members.
+ * Loses, rolls back, restores and copies disks, and retires replicas. A node that must not go on starts over as a new
+ * incarnation. Only one disaster is under way at a time: the next one comes when all nodes agree on the members.
  */
-final class Lives {
+final class Disasters {
     private static final int COPY_PAUSE_MILLIS = 200;
     private static final int SAVED_MAX = 4;
     private static final int LOST_THEN_PERCENT = 40;
@@ -32,11 +32,11 @@ final class Lives {
         RETIRE,
         /** Destroys a disk and retires its replica. An empty node may take its place. */
         LOSE,
-        /** Puts an older copy of the disk in, and tells nobody. */
+        /** Replaces the disk by an older copy, and does not tell the node. */
         ROLL_BACK,
         /**
-         * Rolls a disk back so that its log forks: one peer hears what the node wrote before, and the other peers hear what
-         * it writes afterwards.
+         * Rolls a disk back so that its log forks: one peer hears what the node wrote before, and the other peers hear
+         * what it writes afterwards.
          */
         FORK,
         /** Restores an older copy of the disk as a backup. The node starts over. */
@@ -73,7 +73,7 @@ final class Lives {
 
     private final World world;
     private final Plan plan;
-    private final LifeLaws laws;
+    private final DisasterLaws laws;
     private final Seeded random;
 
     /** By node, copies of its disk, the newest first. */
@@ -87,7 +87,7 @@ final class Lives {
 
     private boolean over;
 
-    Lives(World world, Plan plan, LifeLaws laws, Seeded random) {
+    Disasters(World world, Plan plan, DisasterLaws laws, Seeded random) {
         this.world = world;
         this.plan = plan;
         this.laws = laws;
@@ -204,15 +204,15 @@ final class Lives {
     private void retire(SimNode node) {
         List<SimNode> others = othersThan(node);
         if (others.size() > 1) {
-            world.figures.increment(Figure.RETIRED);
+            world.counters.increment(Counter.RETIRED);
             random.pick(others).process().retire(node.id);
             doubtful.add(node.id);
         }
     }
 
     private void lose(SimNode node) {
-        world.figures.increment(Figure.LOST);
-        // A node that has started over and has not joined yet has told nobody that its former life is over.
+        world.counters.increment(Counter.LOST);
+        // If the node has started over and has not joined yet, no peer knows that its former replica is gone.
         node.asides().forEach(former -> lost.add(former.id()));
         laws.destroy(node::vanish);
         lost.add(node.id);
@@ -241,7 +241,7 @@ final class Lives {
         cut(second, rest);
         afterMillis(200, 1_500, () -> {
             if (!over) {
-                world.figures.increment(Figure.RETIRED);
+                world.counters.increment(Counter.RETIRED);
                 lose(second);
                 lost.add(id);
                 retireLost();
@@ -273,12 +273,12 @@ final class Lives {
         return kept.isEmpty() ? Optional.empty() : Optional.of(random.pick(kept));
     }
 
-    /** Only with a disk of the same life: the cluster knows that older lives are retired. */
+    /** Only with a disk of the same incarnation: the cluster knows that older ones are retired. */
     private void rollBack(SimNode node, SimNode.Aside disk) {
         if (!disk.id().equals(node.id)) {
             return;
         }
-        world.figures.increment(Figure.ROLLED_BACK);
+        world.counters.increment(Counter.ROLLED_BACK);
         node.crash(node.store().unsynced(), true);
         laws.destroy(() -> node.replaceStore(disk.store().copy()));
         doubtful.add(node.id);
@@ -323,7 +323,7 @@ final class Lives {
     }
 
     private void restore(SimNode node, SimNode.Aside disk) {
-        world.figures.increment(Figure.RESTORED);
+        world.counters.increment(Counter.RESTORED);
         ReplicaId gone = node.id;
         node.crash(node.store().unsynced(), true);
         laws.destroy(() -> {
@@ -345,7 +345,7 @@ final class Lives {
     }
 
     private void copy(SimNode node, SimNode spare) {
-        world.figures.increment(Figure.COPIED);
+        world.counters.increment(Counter.COPIED);
         spare.arriveWith(node.store().copy(), node.id);
         doubtful.add(node.id);
         afterMillis(1, 1_000, spare::boot);
@@ -356,7 +356,7 @@ final class Lives {
         SimNode node = process.node;
         afterMillis(0, 20, () -> {
             if (node.process() == process) {
-                world.figures.increment(Figure.STARTED_OVER);
+                world.counters.increment(Counter.STARTED_OVER);
                 world.story.tell(node.index, () -> "must not go on: " + why);
                 node.crash();
                 node.startOver();
@@ -365,8 +365,8 @@ final class Lives {
         });
     }
 
-    void retook(SimNode node, LostTaps.Tap tap, TapResult result) {
-        laws.retook(node, tap, result);
+    void recovered(SimNode node, LostTaps.Tap tap, TapResult result) {
+        laws.recovered(node, tap, result);
     }
 
     void unjudged(Set<RegisterKey> keys) {

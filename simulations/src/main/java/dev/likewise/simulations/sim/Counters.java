@@ -1,12 +1,13 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.simulations.sim.Plan.Faults;
 import java.util.EnumMap;
 import java.util.Map;
 
 /** Counts the events of schedules, for the summary line and for tests. */
-final class Figures {
+final class Counters {
     /** The counted events. */
-    enum Figure {
+    enum Counter {
         TAPS("taps"),
         ANSWERED("answered"),
         UNKNOWN("unknown"),
@@ -36,19 +37,19 @@ final class Figures {
         JOINS("joins"),
         /** Digests of a shard that one node sent to another. */
         DIGESTS("digests"),
-        /** This and the next four count the events of {@link Lives}. */
+        /** This and the next four count the events of {@link Disasters}. */
         LOST("disks lost"),
         ROLLED_BACK("rolled back"),
         RESTORED("restored"),
         COPIED("copied"),
         RETIRED("retired"),
-        /** Nodes that have begun a new life. */
+        /** Nodes that have started over under a new replica id. */
         STARTED_OVER("started over"),
-        /** Recovered taps of earlier lives. */
-        RETAKEN("taps taken again"),
+        /** Recovered taps of earlier incarnations. */
+        RECOVERED("taps recovered"),
         FORKS("forks"),
         /** Frames with columns that travel ahead of their records. */
-        LANES("columns ahead"),
+        COUNT_LANE_FRAMES("columns ahead"),
         EVENTS("events"),
         VIRTUAL_MILLIS("virtual ms"),
         HEAL_MILLIS("ms to converge"),
@@ -57,53 +58,53 @@ final class Figures {
 
         private final String label;
 
-        Figure(String label) {
+        Counter(String label) {
             this.label = label;
         }
     }
 
-    private final Map<FaultPlan.Kind, Long> faults = new EnumMap<>(FaultPlan.Kind.class);
-    private final Map<Figure, Long> counts = new EnumMap<>(Figure.class);
+    private final Map<Faults.Kind, Long> faults = new EnumMap<>(Faults.Kind.class);
+    private final Map<Counter, Long> counts = new EnumMap<>(Counter.class);
 
-    void add(Figure figure, long by) {
-        counts.merge(figure, by, Long::sum);
+    void add(Counter counter, long by) {
+        counts.merge(counter, by, Long::sum);
     }
 
-    void increment(Figure figure) {
-        add(figure, 1);
+    void increment(Counter counter) {
+        add(counter, 1);
     }
 
-    void increment(FaultPlan.Kind kind) {
+    void increment(Faults.Kind kind) {
         faults.merge(kind, 1L, Long::sum);
     }
 
-    void max(Figure figure, long value) {
-        counts.merge(figure, value, Math::max);
+    void max(Counter counter, long value) {
+        counts.merge(counter, value, Math::max);
     }
 
-    void addAll(Figures other) {
+    void addAll(Counters other) {
         other.faults.forEach((kind, count) -> faults.merge(kind, count, Long::sum));
-        other.counts.forEach((figure, count) -> {
-            if (figure == Figure.HEAL_PERCENT_MAX) {
-                max(figure, count);
+        other.counts.forEach((counter, count) -> {
+            if (counter == Counter.HEAL_PERCENT_MAX) {
+                max(counter, count);
             } else {
-                add(figure, count);
+                add(counter, count);
             }
         });
     }
 
-    long of(Figure figure) {
-        return counts.getOrDefault(figure, 0L);
+    long of(Counter counter) {
+        return counts.getOrDefault(counter, 0L);
     }
 
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        for (Figure figure : Figure.values()) {
+        for (Counter counter : Counter.values()) {
             text.append(text.isEmpty() ? "" : ", ")
-                    .append(of(figure))
+                    .append(of(counter))
                     .append(' ')
-                    .append(figure.label);
+                    .append(counter.label);
         }
         return text + "; faults " + faults;
     }

@@ -18,7 +18,7 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.RecordReader;
-import dev.likewise.simulations.sim.Figures.Figure;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The laws where disks are lost, rolled back, restored and copied. Two disks may then hold different logs of one origin, so
- * logs cannot judge. What remains is what users and operators see. At any time the own columns are the sum of the own credits.
- * At rest all nodes hold the same likes and counts, each count is the number of its members, and of each pair the last
- * acknowledged tap counts, unless all disks that held it are gone.
+ * The laws where disks are lost, rolled back, restored and copied. Two disks may then hold different logs of one
+ * origin, so logs cannot judge. What remains is what users and operators see. At any time the own columns are the sum
+ * of the own credits. At rest all nodes hold the same likes and counts, each count is the number of its members, and of
+ * each pair the last acknowledged tap counts, unless all disks that held it are gone.
  */
-final class LifeLaws implements World.Judge {
+final class DisasterLaws implements World.Judge {
     private final World world;
     private final Workload workload;
 
@@ -40,7 +40,7 @@ final class LifeLaws implements World.Judge {
 
     private long commits;
 
-    LifeLaws(World world, Workload workload) {
+    DisasterLaws(World world, Workload workload) {
         this.world = world;
         this.workload = workload;
     }
@@ -67,12 +67,12 @@ final class LifeLaws implements World.Judge {
                             node.index,
                             shard,
                             () -> "commits " + Story.record(record.seq(), RecordReader.read(record))));
-            world.figures.add(Figure.TRIMS, commit.trims().isEmpty() ? 0 : 1);
+            world.counters.add(Counter.TRIMS, commit.trims().isEmpty() ? 0 : 1);
             Set<Subject> touched = new HashSet<>();
             for (RegisterWrite write : commit.registers()) {
                 touched.add(write.key().subject());
                 if (write.after().isNone()) {
-                    world.figures.increment(Figure.PURGES);
+                    world.counters.increment(Counter.PURGES);
                     world.story.tell(
                             node.index,
                             shard,
@@ -86,14 +86,13 @@ final class LifeLaws implements World.Judge {
     @Override
     public void released(SimNode node, Outcome outcome) {
         int shard = outcome.view().shard();
-        outcome.counts()
-                .forEach((subject, columns) -> CountLaws.requireNotNegative(node, shard, subject, columns));
+        outcome.counts().forEach((subject, columns) -> CountLaws.requireNotNegative(node, shard, subject, columns));
         outcome.faults().forEach(fault -> world.story.tell(node.index, shard, () -> "notes " + fault));
     }
 
     @Override
     public void written(SimNetwork.End end, Frame frame) {
-        world.figures.add(Figure.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
+        world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
     }
 
     /** Roughly the number of records. */
@@ -122,7 +121,8 @@ final class LifeLaws implements World.Judge {
         Stamp stamp = stored.register().stamp();
         return RestLaws.isBare(stored.register())
                 && members().stream()
-                        .map(node -> node.store().copy().shard(world.shardOf(key)).state())
+                        .map(node ->
+                                node.store().copy().shard(world.shardOf(key)).state())
                         .anyMatch(state -> state.horizon().compareTo(stamp.time()) >= 0
                                 && state.applied().seq(stamp.replica()) >= stored.tombstoneSeq());
     }
@@ -150,10 +150,10 @@ final class LifeLaws implements World.Judge {
     }
 
     /**
-     * A tap was recovered. It keeps its time, or gets the next one if another tap has that time. At or below the horizon it
-     * gets a later time, and then it may win over a newer tap.
+     * A tap was recovered. It keeps its time, or gets the next one if another tap has that time. At or below the
+     * horizon it gets a later time, and then it may win over a newer tap.
      */
-    void retook(SimNode node, LostTaps.Tap tap, TapResult result) {
+    void recovered(SimNode node, LostTaps.Tap tap, TapResult result) {
         HybridTimestamp before = tap.stamp().time();
         HybridTimestamp time = result.register().stamp().time();
         if (result.kind() == TapResult.Kind.SUPERSEDED || time.equals(before) || time.equals(before.next())) {
@@ -162,7 +162,7 @@ final class LifeLaws implements World.Judge {
         int shard = world.shardOf(tap.key());
         if (before.compareTo(node.store().shard(shard).state().horizon()) > 0) {
             throw new LawBroken(
-                    "a tap that is taken again keeps its time, unless that is below H",
+                    "a recovered tap keeps its time, unless that is below the horizon",
                     node,
                     shard,
                     tap + " became " + Story.register(result.register()));
@@ -185,15 +185,15 @@ final class LifeLaws implements World.Judge {
         List<SimNode> members = members();
         boolean work = members.stream()
                 .allMatch(node -> node.process() != null && node.process().storeWorks());
-        if (!work || !world.lives.isSound() || !workload.isIdle()) {
+        if (!work || !world.disasters.isSound() || !workload.isIdle()) {
             return false;
         }
         for (int shard = 0; shard < world.shards(); shard++) {
             ShardView first = members.get(0).process().view(shard);
             for (SimNode node : members) {
                 ShardView view = node.process().view(shard);
-                boolean same = view.applied().equals(first.applied())
-                        && view.forks().equals(first.forks());
+                boolean same =
+                        view.applied().equals(first.applied()) && view.forks().equals(first.forks());
                 boolean sent = members.size() == 1 || view.unsentRecords() == 0;
                 if (!same || !sent || view.pending() || !isSettled(node, shard, view)) {
                     return false;

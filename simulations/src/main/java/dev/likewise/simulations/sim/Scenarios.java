@@ -1,0 +1,586 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.replica.ReplicaSettings;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
+import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
+import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.Crashes.Doing;
+import dev.likewise.simulations.sim.Crashes.Point;
+import dev.likewise.simulations.sim.Simulation.Course;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The scenarios of {@code likewise sim --scenario}: first their list, then the course of each. */
+final class Scenarios {
+    private static final long LIMIT_MILLIS = 20_000;
+
+    private static final int CRASHES_MAX = 12;
+    private static final long AGE_MICROS = 200_000;
+    private static final RetentionSettings TRIMMED = new RetentionSettings(0, 0, 0, 0, 50);
+    private static final PurgeSettings PURGED = new PurgeSettings(AGE_MICROS, 50, 100);
+    private static final SnapshotSettings ROW_BY_ROW = chunks(1, 1);
+
+    /** Scenarios about nodes that need a snapshot, because the logs are trimmed. */
+    private static final List<Scenario> SNAPSHOTS = List.of(
+            new Scenario(
+                    "snapshot-in-the-middle-of-a-like",
+                    "users go on tapping the same posts, on both sides, while a snapshot comes in and is merged",
+                    trimmed(3),
+                    Scenarios::middleOfALike),
+            new Scenario(
+                    "source-dies-in-mid-snapshot",
+                    "the source of a snapshot dies when half of it is staged; another one serves",
+                    trimmed(3),
+                    Scenarios::sourceDies),
+            new Scenario(
+                    "absentee-through-trimmed-logs",
+                    "a region is away, likes and unlikes are made and trimmed from all logs, it comes back by snapshot",
+                    trimmed(3),
+                    Scenarios::absentee),
+            new Scenario(
+                    "two-wait-for-each-other",
+                    "two regions were cut off for so long that each needs a snapshot of the other",
+                    trimmed(4),
+                    Scenarios::bothNeed),
+            new Scenario(
+                    "full-regions-meet-at-every-limit",
+                    "two regions with as many registers as fill a chunk, and one less or more, meet by snapshot",
+                    chunked(4, 6, 2),
+                    Scenarios::fullRegionsMeet),
+            new Scenario(
+                    "post-larger-than-a-frame",
+                    "a newcomer joins where one post has more likes than fit into a frame",
+                    chunked(2, 10_000, 2).withJoiners(1),
+                    Scenarios::largePost));
+
+    /** Scenarios about purged tombstones, and about likes that must not come back afterwards. */
+    private static final List<Scenario> PURGES = List.of(
+            new Scenario(
+                    "purge-while-a-snapshot-is-under-way",
+                    "a snapshot holds a like; its unlike arrives another way, and would be purged before the snapshot ends",
+                    forgetful(3, 5_000),
+                    Scenarios::purgeUnderWay),
+            new Scenario(
+                    "delta-held-back-past-the-purge",
+                    "a like and its unlike are held back for one region, long past the age at which tombstones go",
+                    purged(3),
+                    Scenarios::heldBack),
+            new Scenario(
+                    "purged-and-liked-again",
+                    "a pair is liked, unliked, purged everywhere, and liked again in another region",
+                    forgetful(3, 50),
+                    Scenarios::likedAgain),
+            new Scenario(
+                    "late-tap-under-a-purged-unlike",
+                    "a like with an age comes where its unlike was purged, and where it was not",
+                    purged(2),
+                    Scenarios::lateTap),
+            new Scenario(
+                    "join-in-the-middle-of-purges",
+                    "a newcomer joins while all nodes purge, and a tombstone that it lacks is under way",
+                    forgetful(2, 50).withJoiners(2),
+                    Scenarios::join),
+            new Scenario(
+                    "newcomer-of-a-founder-that-has-not-met-all",
+                    "a newcomer joins through a founder that has not met another one, and the two disagree on a like",
+                    purged(2).withJoiners(1),
+                    Course.SOUND_DISKS,
+                    0,
+                    Scenarios::notAllMet),
+            new Scenario(
+                    "credited-tombstone-stays",
+                    "an unlike of another region's like keeps its credits and is not forgotten",
+                    purged(2),
+                    Scenarios::credited));
+
+    /** Scenarios about forked logs: a disk was rolled back or copied, and two nodes have written the same log. */
+    private static final List<Scenario> FORKS = List.of(
+            Scenario.ofDisasters(
+                    "branch-behind-a-snapshot",
+                    "a region holds a branch from a copied disk; the log is trimmed, and a snapshot skips the fork",
+                    trimmed(4),
+                    Scenarios::behindSnapshot),
+            Scenario.ofDisasters(
+                    "branch-that-only-a-lost-disk-had-too",
+                    "a rolled-back disk writes a branch; the only peer that holds it is lost before it relays it",
+                    trimmed(3),
+                    Scenarios::lostDisk),
+            Scenario.ofDisasters(
+                    "branches-of-a-log-whose-writers-are-gone",
+                    "a node and its copy each reach another region and are lost; the two regions find the fork",
+                    Plan.calm(4),
+                    Scenarios::lostWriters));
+
+    /** All scenarios, in the order of the command line's list. */
+    static final List<Scenario> ALL = Stream.of(SNAPSHOTS, crashes().toList(), PURGES, FORKS)
+            .flatMap(List::stream)
+            .toList();
+
+    private Scenarios() {}
+
+    static Optional<Scenario> named(String name) {
+        return ALL.stream()
+                .filter(scenario -> scenario.name().equals(name.toLowerCase(Locale.ROOT)))
+                .findFirst();
+    }
+
+    // ---- snapshots ----
+
+    /** Isolates node 2 until the records that it lacks are trimmed. */
+    private static void away(Cluster cluster, int users) {
+        cluster.like(2, "old");
+        cluster.run(500);
+        cluster.isolate(2);
+        for (int user = 0; user < users; user++) {
+            cluster.like(user % 2, "u" + user);
+            cluster.run(20);
+        }
+        cluster.run(1_500);
+        cluster.require(
+                "the logs are trimmed under node 2",
+                cluster.shard(0).logExtent(SimNode.idOf(0)).firstSeq() == 0);
+    }
+
+    private static void middleOfALike(Cluster cluster) {
+        away(cluster, 12);
+        cluster.like(2, "u3");
+        cluster.unlike(2, "u4");
+        cluster.run(100);
+        cluster.healLinks();
+        cluster.await("a snapshot is asked for", LIMIT_MILLIS, () -> cluster.isPending(2));
+        for (int round = 0; cluster.isPending(2); round++) {
+            cluster.tap(round % 3, "u" + round % 12, round % 2 == 0, 0);
+            cluster.run(7);
+            cluster.require("the snapshot comes to its end", round < 2_000);
+        }
+        requireMerged(cluster);
+        cluster.converge();
+    }
+
+    private static void sourceDies(Cluster cluster) {
+        away(cluster, 12);
+        // Only node 0 is there to ask.
+        cluster.heal(0, 2);
+        cluster.await(
+                "half of a snapshot is staged",
+                LIMIT_MILLIS,
+                () -> cluster.shard(2).staged().map(staged -> staged.last()).orElse(0) >= 4);
+        cluster.crash(0);
+        cluster.heal(1, 2);
+        cluster.await("another serves one", LIMIT_MILLIS, () -> cluster.counter(Counter.SNAPSHOTS_MERGED) > 0);
+        cluster.require("the first was given up", cluster.counter(Counter.SNAPSHOTS_ABANDONED) > 0);
+        cluster.require("node 2 has everything that node 1 has", cluster.count(2) == cluster.count(1));
+        cluster.converge();
+        cluster.requireCounts(13);
+    }
+
+    private static void absentee(Cluster cluster) {
+        cluster.like(0, "stays");
+        cluster.like(0, "goes");
+        cluster.run(1_000);
+        cluster.crash(2);
+        cluster.unlike(1, "goes");
+        for (int user = 0; user < 10; user++) {
+            cluster.like(user % 2, "u" + user);
+            cluster.run(50);
+        }
+        cluster.run(2_000);
+        cluster.boot(2);
+        cluster.await("node 2 has it all", LIMIT_MILLIS, () -> cluster.count(2) == 11 && !cluster.isPending(2));
+        cluster.require(
+                "the unlike stays made", !cluster.register(2, "goes").register().present());
+        requireMerged(cluster);
+        cluster.converge();
+        cluster.requireCounts(11);
+    }
+
+    /** Cuts the cluster into two pairs. Each pair trims what both of its nodes hold. */
+    private static void apart(Cluster cluster) {
+        for (int a = 0; a < 2; a++) {
+            cluster.cut(a, 2);
+            cluster.cut(a, 3);
+        }
+    }
+
+    private static void bothNeed(Cluster cluster) {
+        apart(cluster);
+        for (int user = 0; user < 8; user++) {
+            cluster.like(user % 4, "u" + user / 2);
+            cluster.run(50);
+        }
+        cluster.run(2_000);
+        cluster.crash(1);
+        cluster.crash(3);
+        cluster.healLinks();
+        cluster.await("both have it all", LIMIT_MILLIS, () -> cluster.count(0) == 4 && cluster.count(2) == 4);
+        // Columns come first, so the counts are right before the merge ends.
+        cluster.await("each merged a snapshot", LIMIT_MILLIS, () -> cluster.counter(Counter.SNAPSHOTS_MERGED) >= 2);
+        cluster.converge();
+        cluster.requireCounts(4);
+    }
+
+    private static void fullRegionsMeet(Cluster cluster) {
+        int users = 0;
+        for (int more : new int[] {5, 1, 1, 4, 1, 1}) {
+            apart(cluster);
+            for (int user = 0; user < more; user++) {
+                cluster.like(0, "a" + (users + user));
+                cluster.like(2, "b" + (users + user));
+                cluster.run(50);
+            }
+            users += more;
+            cluster.run(2_000);
+            cluster.healLinks();
+            long all = 2L * users;
+            cluster.await(
+                    "all have all " + all,
+                    LIMIT_MILLIS,
+                    () -> cluster.counts().stream().allMatch(count -> count == all));
+        }
+        requireMerged(cluster);
+        cluster.converge();
+    }
+
+    private static void largePost(Cluster cluster) {
+        String tail = "x".repeat(100);
+        int users = 3_000;
+        for (int user = 0; user < users; user++) {
+            cluster.like(user % 2, user + tail);
+            if (user % 100 == 0) {
+                cluster.run(20);
+            }
+        }
+        cluster.run(3_000);
+        cluster.boot(2);
+        cluster.await("the newcomer has it all", 10 * LIMIT_MILLIS, () -> cluster.count(2) == users);
+        cluster.converge();
+        cluster.requireCounts(users);
+    }
+
+    private static void requireMerged(Cluster cluster) {
+        cluster.require("a snapshot was merged", cluster.counter(Counter.SNAPSHOTS_MERGED) > 0);
+    }
+
+    /** The receiver of a snapshot crashes at each point of a step that stages or merges a chunk. */
+    private static Stream<Scenario> crashes() {
+        return Stream.of(Point.values())
+                .flatMap(point -> Stream.of(Doing.STAGING, Doing.MERGING)
+                        .map(doing -> new Scenario(
+                                ("crash-" + point + "-while-" + doing)
+                                        .toLowerCase(Locale.ROOT)
+                                        .replace('_', '-'),
+                                "the receiver of a snapshot dies there, at one chunk after the other",
+                                // Syncs are short, because a long one would cover the whole snapshot.
+                                trimmed(3).with(new Plan.Driver(1_000, 500, 100, true, 64)),
+                                cluster -> crash(cluster, point, doing))));
+    }
+
+    /** Node 2 crashes at this point, boots, crashes at the next chunk, and so on, up to a limit. */
+    private static void crash(Cluster cluster, Point point, Doing doing) {
+        away(cluster, 8);
+        int[] crashes = {0};
+        cluster.world.crashes.decideBy((node, at, what) -> {
+            boolean hit = node.index == 2 && at == point && what == doing && crashes[0] < CRASHES_MAX;
+            crashes[0] += hit ? 1 : 0;
+            return hit;
+        });
+        cluster.healLinks();
+        cluster.unlike(0, "u1");
+        cluster.await(
+                "node 2 has it all",
+                LIMIT_MILLIS,
+                () -> crashes[0] > 1 && cluster.world.node(2).process() != null && cluster.count(2) == 8);
+        cluster.converge();
+        cluster.requireCounts(8);
+    }
+
+    // ---- purges ----
+
+    private static void purgeUnderWay(Cluster cluster) {
+        cluster.like(0, "x");
+        cluster.run(400);
+        cluster.isolate(2);
+        // Afterwards node 1 trims at other times than node 0.
+        cluster.crash(1);
+        cluster.run(1_000);
+        cluster.boot(1);
+        cluster.run(500);
+        for (int user = 0; user < 4; user++) {
+            cluster.like(0, "u" + user);
+            cluster.run(20);
+        }
+        cluster.await(
+                "node 0 trims its log",
+                LIMIT_MILLIS,
+                () -> cluster.shard(0).logExtent(SimNode.idOf(0)).firstSeq() == 0);
+        cluster.require(
+                "node 1 still has it",
+                cluster.shard(1).logExtent(SimNode.idOf(0)).firstSeq() > 0);
+        cluster.heal(0, 2);
+        cluster.await(
+                "a view is taken",
+                LIMIT_MILLIS,
+                () -> cluster.shard(2).staged().map(staged -> staged.last()).orElse(0) > 0);
+        // The rest of the snapshot is slow, but fast enough that node 2 does not give up.
+        cluster.world.network.cuts.slow(2, 0, 900_000);
+        cluster.unlike(0, "x");
+        cluster.heal(1, 2);
+        cluster.await("the unlike arrives through node 1 or 0", LIMIT_MILLIS, () -> cluster.holdsTombstone(2, "x"));
+        cluster.require("the snapshot is still under way", cluster.isPending(2));
+        while (cluster.isPending(2)) {
+            cluster.require("nothing is purged meanwhile", cluster.holdsTombstone(2, "x"));
+            cluster.run(20);
+        }
+        cluster.converge();
+        cluster.await("the tombstone is purged afterwards", LIMIT_MILLIS, () -> cluster.isForgotten("x"));
+        cluster.requireCounts(4);
+    }
+
+    private static void heldBack(Cluster cluster) {
+        cluster.cut(0, 2);
+        cluster.cut(1, 2);
+        cluster.like(0, "x");
+        cluster.run(200);
+        cluster.unlike(0, "x");
+        cluster.run(50 * AGE_MICROS / 1_000);
+        cluster.require("node 0 keeps the tombstone for node 2", cluster.holdsTombstone(0, "x"));
+        cluster.require("node 1 keeps it too", cluster.holdsTombstone(1, "x"));
+        cluster.heal(1, 2);
+        cluster.await(
+                "the tombstone reaches node 2",
+                LIMIT_MILLIS,
+                () -> cluster.counter(Counter.PURGES) > 0 || cluster.holdsTombstone(2, "x"));
+        cluster.healLinks();
+        cluster.await("all nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.isForgotten("x"));
+        cluster.converge();
+        cluster.requireCounts(0);
+    }
+
+    private static void likedAgain(Cluster cluster) {
+        for (int round = 0; round < 4; round++) {
+            cluster.like(round % 3, "x");
+            cluster.run(300);
+            cluster.unlike(round % 3, "x");
+            cluster.await("it is purged everywhere", LIMIT_MILLIS, () -> cluster.isForgotten("x"));
+        }
+        cluster.require("three nodes purged four times", cluster.counter(Counter.PURGES) >= 12);
+        cluster.like(1, "x");
+        cluster.run(500);
+        cluster.requireCounts(1);
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static void lateTap(Cluster cluster) {
+        cluster.like(0, "x");
+        cluster.run(100);
+        cluster.unlike(0, "x");
+        cluster.await("node 1 has heard of it", LIMIT_MILLIS, () -> cluster.holdsTombstone(1, "x"));
+        // Node 1 still acknowledges the unlike, and hears nothing more from node 0.
+        cluster.world.network.cuts.cut(0, 1);
+        cluster.await(
+                "node 0 has purged it",
+                LIMIT_MILLIS,
+                () -> cluster.register(0, "x").isNone());
+        cluster.require("node 1 has not", cluster.holdsTombstone(1, "x"));
+        cluster.cut(0, 1);
+        cluster.tap(0, "x", true, 100 * AGE_MICROS);
+        cluster.tap(1, "x", true, 100 * AGE_MICROS);
+        cluster.run(500);
+        cluster.require(
+                "the tap counts where the unlike is purged",
+                cluster.register(0, "x").register().present());
+        cluster.require("the tap loses where the unlike is kept", cluster.holdsTombstone(1, "x"));
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static void join(Cluster cluster) {
+        for (int user = 0; user < 12; user++) {
+            cluster.like(user % 2, "u" + user);
+        }
+        cluster.run(500);
+        cluster.cut(0, 1);
+        for (int user = 0; user < 6; user++) {
+            cluster.unlike(user % 2, "u" + user);
+        }
+        cluster.run(100);
+        cluster.boot(2);
+        cluster.run(150);
+        cluster.healLinks();
+        cluster.boot(3);
+        for (int user = 6; user < 9; user++) {
+            cluster.unlike(user % 2, "u" + user);
+            cluster.run(200);
+        }
+        cluster.await("both have joined", LIMIT_MILLIS, () -> cluster.counter(Counter.JOINS) == 2);
+        cluster.converge();
+        cluster.requireCounts(3);
+        cluster.await("all tombstones go", LIMIT_MILLIS, () -> cluster.isForgotten("u0"));
+    }
+
+    private static void notAllMet(Cluster cluster) {
+        int sponsor = cluster.world.node(2).peers.get(0).equals(SimNode.addressOf(0)) ? 0 : 1;
+        int unmet = 1 - sponsor;
+        cluster.isolate(unmet);
+        cluster.run(200);
+        cluster.like(unmet, "x");
+        cluster.run(100);
+        cluster.unlike(sponsor, "x");
+        cluster.run(100);
+        cluster.boot(2);
+        cluster.await("it has joined", LIMIT_MILLIS, () -> cluster.counter(Counter.JOINS) == 1);
+        cluster.run(20 * AGE_MICROS / 1_000);
+        cluster.require("the sponsor keeps the tombstone", cluster.holdsTombstone(sponsor, "x"));
+        cluster.require("the newcomer keeps it too", cluster.holdsTombstone(2, "x"));
+        cluster.healLinks();
+        cluster.converge();
+        cluster.requireCounts(0);
+        cluster.await("the tombstone is purged afterwards", LIMIT_MILLIS, () -> cluster.isForgotten("x"));
+    }
+
+    private static void credited(Cluster cluster) {
+        cluster.like(0, "x");
+        cluster.run(500);
+        cluster.unlike(1, "x");
+        cluster.run(20 * AGE_MICROS / 1_000);
+        cluster.require("it stays at node 0", cluster.holdsTombstone(0, "x"));
+        cluster.require("it stays at node 1", cluster.holdsTombstone(1, "x"));
+        cluster.converge();
+        cluster.requireCounts(0);
+    }
+
+    // ---- forked logs ----
+
+    /**
+     * Copies the disk of node 0, which holds one like that all nodes have. Then nodes 2 and 3 are cut off from nodes 0
+     * and 1, and node 0 takes another like. Node 3 is an empty machine for the copy.
+     */
+    private static MemoryNodeStore copyBeforeTheFork(Cluster cluster) {
+        ReplicaId gone = cluster.world.node(3).id;
+        cluster.lose(3);
+        cluster.retire(1, gone);
+        cluster.like(0, "all");
+        cluster.await("all have it", LIMIT_MILLIS, () -> cluster.count(1) == 1 && cluster.count(2) == 1);
+        MemoryNodeStore disk = cluster.copyOfDisk(0);
+        cluster.cut(0, 2);
+        cluster.cut(1, 2);
+        cluster.cut(0, 3);
+        cluster.cut(1, 3);
+        cluster.like(0, "log");
+        return disk;
+    }
+
+    /** Node 3 runs a copy of node 0's disk. Only node 2 hears of it. */
+    private static void behindSnapshot(Cluster cluster) {
+        ReplicaId forked = cluster.world.node(0).id;
+        MemoryNodeStore disk = copyBeforeTheFork(cluster);
+        cluster.copy(disk, 0, 3);
+        cluster.like(3, "branch");
+        cluster.await("node 2 has the branch", LIMIT_MILLIS, () -> cluster.count(2) == 2);
+        cluster.lose(3);
+        for (int user = 0; user < 5; user++) {
+            cluster.like(0, "u" + user);
+            cluster.run(500);
+        }
+        cluster.require(
+                "the log is trimmed",
+                List.of(0, 1).stream()
+                        .map(node -> cluster.shard(node).logExtent(forked))
+                        .allMatch(LogExtent.NONE::equals));
+        // While node 0 runs, it has the chain of its own log in memory.
+        cluster.crash(0);
+        cluster.boot(0);
+        cluster.heal(1, 2);
+        cluster.await("node 2 has the log", LIMIT_MILLIS, () -> cluster.count(2) == 7);
+        cluster.retire(1, forked);
+        cluster.converge();
+        cluster.requireMemberCounts(8);
+    }
+
+    /** Node 1 holds one branch of node 0's log, and node 2 holds the other. */
+    private static void lostDisk(Cluster cluster) {
+        ReplicaId lost = cluster.world.node(2).id;
+        MemoryNodeStore disk = cluster.copyOfDisk(0);
+        cluster.cut(0, 2);
+        cluster.cut(1, 2);
+        cluster.like(0, "first");
+        cluster.await("node 1 has the first branch", LIMIT_MILLIS, () -> cluster.count(1) == 1);
+        cluster.cut(0, 1);
+        // Frames under way are lost with their links.
+        cluster.run(LIMIT_MILLIS / 5);
+        cluster.rollBack(0, disk);
+        cluster.heal(0, 2);
+        cluster.like(0, "second");
+        cluster.await("node 2 has the second branch", LIMIT_MILLIS, () -> cluster.count(2) == 1);
+        cluster.run(LIMIT_MILLIS / 10);
+        cluster.lose(2);
+        cluster.retire(1, lost);
+        cluster.converge();
+        cluster.requireMemberCounts(2);
+    }
+
+    /** Node 3 runs a copy of node 0's disk. Node 1 hears only node 0, and node 2 only the copy. */
+    private static void lostWriters(Cluster cluster) {
+        MemoryNodeStore disk = copyBeforeTheFork(cluster);
+        cluster.await("node 1 has the log", LIMIT_MILLIS, () -> cluster.count(1) == 2);
+        cluster.copy(disk, 0, 3);
+        cluster.like(3, "branch");
+        cluster.await("node 2 has the branch", LIMIT_MILLIS, () -> cluster.count(2) == 2);
+        cluster.lose(0);
+        cluster.lose(3);
+        cluster.heal(1, 2);
+        cluster.await("both have both", LIMIT_MILLIS, () -> cluster.count(1) == 3 && cluster.count(2) == 3);
+        cluster.converge();
+        cluster.requireMemberCounts(3);
+    }
+
+    // ---- calm clusters for scenarios; snapshots travel row by row ----
+
+    /** Logs are trimmed as soon as possible. */
+    private static Plan trimmed(int nodes) {
+        return with(Plan.calm(nodes), TRIMMED, PurgeSettings.STANDARD, ROW_BY_ROW);
+    }
+
+    /** Tombstones are purged after 200 ms; logs stay. */
+    private static Plan purged(int nodes) {
+        return with(Plan.calm(nodes), RetentionSettings.STANDARD, PURGED, ROW_BY_ROW);
+    }
+
+    /** Logs are trimmed after each pause, and tombstones are purged after 200 ms. */
+    private static Plan forgetful(int nodes, long trimMillis) {
+        return with(Plan.calm(nodes), new RetentionSettings(0, 0, 0, 0, trimMillis), PURGED, ROW_BY_ROW);
+    }
+
+    /** As {@link #trimmed}, with larger chunks of snapshots. */
+    private static Plan chunked(int nodes, int rows, int window) {
+        return with(Plan.calm(nodes), TRIMMED, PurgeSettings.STANDARD, chunks(rows, window));
+    }
+
+    private static SnapshotSettings chunks(int rows, int window) {
+        return new SnapshotSettings(rows, window, 300, 1_500, 2);
+    }
+
+    private static Plan with(Plan plan, RetentionSettings retention, PurgeSettings purge, SnapshotSettings snapshots) {
+        ReplicaSettings now = plan.replicas();
+        return plan.with(new ReplicaSettings(
+                now.maxClockDriftMicros(),
+                now.windowBytes(),
+                now.pullBytes(),
+                now.relayGraceMillis(),
+                now.resendMillis(),
+                now.recordBytes(),
+                retention,
+                purge,
+                snapshots,
+                CountLaneSettings.STANDARD,
+                now.digestMillis()));
+    }
+}

@@ -42,7 +42,8 @@ final class Firewall implements AutoCloseable {
             Command.run("nft", "delete table inet " + tables.group(1));
             System.err.println(
                     "likewise: an earlier run, process " + pid + ", was killed; its packet rules are removed."
-                            + " See whether its nodes still run ('pgrep -af likewise'), and its disks are mounted ('mount')");
+                            + " See whether its nodes still run ('pgrep -af likewise'),"
+                            + " and its disks are mounted ('mount')");
         }
         String table = PREFIX + self;
         Command.run(

@@ -206,7 +206,7 @@ final class CommitLaws {
         });
         if (!isAt(said, ends)) {
             throw new LawBroken(
-                    "the applied vector never over-claims: it jumps no further than the head of the merged snapshot says",
+                    "the applied vector never over-claims: it jumps no further than the merged snapshot's head",
                     node,
                     commit.shard(),
                     "applied " + Story.vector(said) + ", expected " + ends);

@@ -135,7 +135,7 @@ final class PurgeLaws {
                 && held.state().horizon().compareTo(stamp.time()) >= 0;
         if (!known || !covered || !missing.register().isTombstone()) {
             throw new LawBroken(
-                    "a register is missing only where its tombstone was purged, within the purged vector and the horizon",
+                    "a register is missing only if it is a purged tombstone, within the purged vector and the horizon",
                     node,
                     shard,
                     Story.key(key) + " " + Story.register(missing) + (known ? ", purged" : ", never purged")

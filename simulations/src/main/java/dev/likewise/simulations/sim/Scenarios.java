@@ -64,7 +64,7 @@ final class Scenarios {
     private static final List<Scenario> PURGES = List.of(
             new Scenario(
                     "purge-while-a-snapshot-is-under-way",
-                    "a snapshot holds a like; its unlike arrives another way, and would be purged before the snapshot ends",
+                    "a snapshot holds a like; its unlike comes another way, and must stay until the snapshot ends",
                     forgetful(3, 5_000),
                     Scenarios::purgeUnderWay),
             new Scenario(

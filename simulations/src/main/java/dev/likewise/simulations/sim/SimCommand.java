@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
         name = "sim",
         description = {
             "Simulates whole clusters on virtual time, one schedule a seed: cuts, crashes, lost, doubled and reordered"
-                    + " messages, clocks that are off, trimmed logs, snapshots, purged tombstones, newcomers. Exit code 0 if"
-                    + " all laws hold, and with --mutations if each broken rule is noticed, else 1."
+                    + " messages, clocks that are off, trimmed logs, snapshots, purged tombstones, newcomers."
+                    + " Exit code 0 if all laws hold, and with --mutations if each broken rule is noticed, else 1."
         },
         footer = {
             "",

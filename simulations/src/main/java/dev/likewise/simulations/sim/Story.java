@@ -90,10 +90,11 @@ final class Story {
             return "nothing";
         }
         StringBuilder credits = new StringBuilder();
-        register.credits().forEach((replica, amount) -> credits.append(credits.isEmpty() ? "" : " ")
-                .append(replica.region())
-                .append(':')
-                .append(amount));
+        register.credits()
+                .forEach((replica, amount) -> credits.append(credits.isEmpty() ? "" : " ")
+                        .append(replica.region())
+                        .append(':')
+                        .append(amount));
         return (register.present() ? "liked" : "unliked") + "@"
                 + time(register.stamp().time()) + register.stamp().replica().region() + "{" + credits + "}";
     }

@@ -181,8 +181,7 @@ public enum Check {
         private static final long UNKNOWN = Long.MIN_VALUE;
 
         /** An answer with a count. */
-        record Answer(
-                String region, String post, boolean session, long begin, long end, long count, long asOf) {}
+        record Answer(String region, String post, boolean session, long begin, long end, long count, long asOf) {}
 
         @Override
         void check(Observed history, Verdict.Builder verdict) {

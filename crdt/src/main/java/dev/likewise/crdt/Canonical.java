@@ -10,10 +10,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The canonical form of one type: a version byte and the fields, see {@link Output}. Golden files in {@code
- * crdt/src/test/resources} hold the bytes that must stay readable.
+ * The canonical binary form of one type. Equal values have equal bytes on all nodes, so nodes can compare digests.
  *
- * @param <T> the type
+ * <p>A version byte comes first, then the fields. Unsigned numbers are LEB128, and signed numbers are zigzag. A text or
+ * replica id is its length and its UTF-8 bytes. A map is its size and its sorted entries. The golden files in
+ * {@code crdt/src/test/resources} hold bytes that must stay readable.
+ *
+ * @param <T> the type of the values
  */
 public final class Canonical<T> {
     /** The version that is written. */
@@ -39,7 +42,7 @@ public final class Canonical<T> {
         this.reader = reader;
     }
 
-    /** The one sequence of bytes that stands for this value. */
+    /** Encodes a value. */
     public byte[] encode(T value) {
         Output out = new Output();
         out.unsigned(VERSION);
@@ -48,9 +51,9 @@ public final class Canonical<T> {
     }
 
     /**
-     * Reads one value.
+     * Decodes a value.
      *
-     * @throws IllegalArgumentException if the bytes are not the canonical form of a value, or of a later version
+     * @throws IllegalArgumentException if the bytes are not canonical, or have another version
      */
     public T decode(byte[] bytes) {
         Input in = new Input(bytes);
@@ -61,11 +64,7 @@ public final class Canonical<T> {
         return value;
     }
 
-    /**
-     * Writes the canonical binary form: the same value is the same bytes everywhere, so that bytes can be digested and
-     * compared. Unsigned numbers are LEB128, signed ones zigzag, texts and replica ids length and UTF-8, maps a count and
-     * sorted entries. Each whole value is led by a version byte, see {@link Canonical}.
-     */
+    /** Writes fields. */
     static final class Output {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -113,8 +112,8 @@ public final class Canonical<T> {
     }
 
     /**
-     * Reads the canonical binary form and refuses all that {@link Output} would not have written, so that a value has
-     * one form only. Every fault is an {@link IllegalArgumentException} that names it and the byte.
+     * Reads fields. It refuses bytes that {@link Output} would not write, so each value has only one form. Each error
+     * is an {@link IllegalArgumentException} that names the problem and its position.
      */
     static final class Input {
         private final ByteBuffer bytes;
@@ -147,7 +146,7 @@ public final class Canonical<T> {
             return bytes.getLong();
         }
 
-        /** A number of things that each take at least a byte. */
+        /** Reads a number of items. Each item takes at least one byte, so the remaining bytes bound the number. */
         int count() {
             long n = unsigned();
             require(n >= 0 && n <= bytes.remaining(), "a count beyond the end");

@@ -1,13 +1,16 @@
 package dev.likewise.crdt;
 
 /**
- * The rule that makes the count exact.
+ * The rule that makes the count exact: when a replica replaces a register, it changes its own column by the change of
+ * its own credits. It does not matter whether the new register comes from a local tap or from another replica.
  *
- * <p>Whenever a replica replaces its register of a key, by a local tap or by a remote register, it moves its own column of the
- * subject by the difference that the replacement makes to its own credits: {@link #correction}. That is all. See {@code
- * docs/counting.md} for why it works: the credits of each register add up to its presence, each replica's net column is
- * the sum of its own credits over its own registers, and so, once all hold the same registers, the columns add up to the
- * number of present registers.
+ * <p>Why this is enough ({@code docs/counting.md} has the proof):
+ *
+ * <ol>
+ *   <li>The credits of a register add up to 1 if it is present, and to 0 if not.
+ *   <li>The net of a replica's column is the sum of its credits in its registers.
+ *   <li>So when all replicas have the same registers, the columns add up to the number of present registers.
+ * </ol>
  */
 public final class CountingRule {
     private CountingRule() {}
@@ -15,9 +18,9 @@ public final class CountingRule {
     /**
      * The register after a local tap.
      *
-     * @param old the register before, {@link Register#NEVER} if there was none
+     * @param old the register before the tap; {@link Register#NEVER} if there was none
      * @param present true for a like, false for an unlike
-     * @param stamp this tap's stamp, after {@code old}'s; its replica is the one that takes the tap
+     * @param stamp the tap's stamp, larger than the old one; it names the replica that takes the tap
      */
     public static Register tap(Register old, boolean present, Stamp stamp) {
         if (!stamp.isAfter(old.stamp())) {
@@ -29,10 +32,10 @@ public final class CountingRule {
     }
 
     /**
-     * By how much a replica moves its own column when it replaces one register by another.
+     * The change of a replica's own column when the replica replaces a register.
      *
-     * @return for a tap −1, 0 or 1; for a remote register seldom more than that, but as much as was credited to the replica
-     *     where a member was toggled in turn here and there, and a write that knew nothing of it wins
+     * @return −1, 0 or 1 for a local tap. A remote register can cause more: likes in one region and unlikes in another
+     *     pile up credits, and a winning tap that has not seen them takes all of them back (ADR 0006).
      */
     public static int correction(Register old, Register replacement, ReplicaId replica) {
         return replacement.credits().of(replica) - old.credits().of(replica);

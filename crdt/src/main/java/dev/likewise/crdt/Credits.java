@@ -4,18 +4,18 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Who has counted what for one register: replica → a small integer, zeros left out, sorted by replica.
+ * How much each replica has counted for one register. Immutable, sorted by replica, without zeros.
  *
- * <p>Law: the credits of a register add up to 1 if it is present and to 0 if not. Two sorted arrays instead of a map, as
- * nearly every register has none or one.
+ * <p>The credits of a register add up to 1 if it is present, and to 0 if not. Nearly every register has at most one
+ * entry, so this class uses two arrays and no map.
  */
 public final class Credits {
-    /** Nobody has counted anything. */
+    /** No credits. */
     public static final Credits NONE = new Credits(new ReplicaId[0], new int[0]);
 
     /**
-     * The largest amount of one replica, up or down; the difference of two still is an {@code int}. Each costs the user
-     * a like here and an unlike elsewhere, so that nobody comes near it honestly.
+     * The largest absolute credit of one replica. The difference of two credits still fits an {@code int}. Each unit
+     * needs a like in one region and an unlike in another, so normal use never comes near the limit.
      */
     public static final int MAX_AMOUNT = (1 << 30) - 1;
 
@@ -33,9 +33,9 @@ public final class Credits {
     }
 
     /**
-     * These credits with one replica's changed by {@code d}.
+     * Returns a copy with {@code d} added to one replica's credit.
      *
-     * @throws ArithmeticException if that is beyond {@link #MAX_AMOUNT}
+     * @throws ArithmeticException if the result is beyond {@link #MAX_AMOUNT}
      */
     public Credits plus(ReplicaId replica, int d) {
         if (d == 0) {
@@ -86,9 +86,9 @@ public final class Credits {
         return new Credits(replicas, values);
     }
 
-    /** What one replica has counted, 0 if nothing. */
+    /** The credit of one replica; 0 if it has none. */
     public int of(ReplicaId replica) {
-        // A linear walk: there are almost never more than two.
+        // Linear search, because there are seldom more than two entries.
         for (int i = 0; i < replicas.length; i++) {
             if (replicas[i].equals(replica)) {
                 return amounts[i];
@@ -106,12 +106,12 @@ public final class Credits {
         return replicas.length == 0;
     }
 
-    /** How many replicas have counted something. */
+    /** The number of replicas with a credit. */
     public int size() {
         return replicas.length;
     }
 
-    /** Whether this is the credit of a plain like: its writer counted 1, and nobody else anything. */
+    /** Whether these are the credits of a plain like: +1 for its writer, and no other entry. */
     public boolean isOnly(ReplicaId writer) {
         return replicas.length == 1 && amounts[0] == 1 && replicas[0].equals(writer);
     }

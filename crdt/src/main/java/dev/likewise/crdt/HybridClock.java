@@ -1,20 +1,20 @@
 package dev.likewise.crdt;
 
 /**
- * A hybrid logical clock: never goes back, follows the wall clock and what it hears, but only up to a bound.
+ * A hybrid logical clock. It never goes back. It follows the wall clock and, up to a limit, the timestamps of peers.
  *
- * <p>Not safe for threads: whoever owns the shard owns its clock. Time is an argument, so that a simulator can own it.
+ * <p>Not thread-safe: only the shard's thread uses it. Wall time is an argument, so the simulator can control it.
  *
- * <p>Source: Kulkarni et al., OPODIS 2014, figure 5. The bound on following is CockroachDB's maximum offset, turned
- * round: here a peer with a bad clock is not followed, instead of this node stopping.
+ * <p>Source: Kulkarni et al., OPODIS 2014, figure 5. The limit is like CockroachDB's maximum offset. But this node does
+ * not stop when a peer exceeds the limit; it ignores that peer's clock.
  */
 public final class HybridClock {
     private final long maxDriftMicros;
     private HybridTimestamp highWater;
 
     /**
-     * @param maxDriftMicros how far ahead of the wall clock this clock follows others, at least 0
-     * @param highWater the largest timestamp this clock may have given out before, from durable memory
+     * @param maxDriftMicros how far ahead of the wall clock this clock follows peers, at least 0
+     * @param highWater the largest timestamp that this clock may have issued before, from the store
      */
     public HybridClock(long maxDriftMicros, HybridTimestamp highWater) {
         if (maxDriftMicros < 0) {
@@ -25,10 +25,10 @@ public final class HybridClock {
     }
 
     /**
-     * A timestamp larger than all that this clock gave out or followed.
+     * Issues a timestamp above all that this clock has issued or followed.
      *
-     * @param wallMicros the wall clock, microseconds since the Unix epoch; one before the epoch counts as the epoch
-     * @throws ArithmeticException if there is none left
+     * @param wallMicros the wall clock, in microseconds since the Unix epoch; a negative value counts as 0
+     * @throws ArithmeticException if no larger timestamp exists
      * @throws IllegalArgumentException if the wall clock is beyond {@link HybridTimestamp#MAX_MICROS}
      */
     public HybridTimestamp now(long wallMicros) {
@@ -37,9 +37,9 @@ public final class HybridClock {
     }
 
     /**
-     * Follows a timestamp heard from another replica, if it is not too far ahead.
+     * Follows a timestamp of another replica, unless it is above {@link #limit}.
      *
-     * @return whether it was within the bound; if not the clock is as it was, and the other's clock is suspect
+     * @return false if it is above the limit; this clock is then unchanged, and the other clock may be wrong
      */
     public boolean observe(HybridTimestamp heard, long wallMicros) {
         if (heard.compareTo(limit(wallMicros)) > 0) {
@@ -49,12 +49,12 @@ public final class HybridClock {
         return true;
     }
 
-    /** Moves the clock to at least this, whatever the bound: a newcomer starts at its sponsor's clock. */
+    /** Raises the clock without regard to the limit. A new node starts at the clock of its first snapshot. */
     public void startAt(HybridTimestamp sponsor) {
         highWater = HybridTimestamp.max(highWater, sponsor);
     }
 
-    /** The largest timestamp that is believed when it comes from outside (a session, a peer). */
+    /** The largest timestamp that this clock accepts from a session or a peer. */
     public HybridTimestamp limit(long wallMicros) {
         long wall = Math.max(0, wallMicros);
         return maxDriftMicros < HybridTimestamp.MAX_MICROS - wall
@@ -62,7 +62,7 @@ public final class HybridClock {
                 : HybridTimestamp.ofMicros(HybridTimestamp.MAX_MICROS);
     }
 
-    /** The largest timestamp given out or followed; to be durable before anything that carries it is shown. */
+    /** The largest timestamp issued or followed. It must be durable before any data with it leaves the node. */
     public HybridTimestamp highWater() {
         return highWater;
     }

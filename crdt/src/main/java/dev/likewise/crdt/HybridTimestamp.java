@@ -3,21 +3,21 @@ package dev.likewise.crdt;
 import java.util.Locale;
 
 /**
- * A hybrid timestamp: microseconds since the Unix epoch and a counter that orders what happens within one of them.
+ * A hybrid timestamp: microseconds since the Unix epoch, and a counter that orders events within one microsecond.
  *
- * <p>Packed into one {@code long}: 52 bits of microseconds (until the year 2112), 11 bits of counter. The sign bit is
- * never set, so signed comparison is the order, and a counter that is full carries into the microseconds.
+ * <p>One {@code long} holds 52 bits of microseconds (until the year 2112) and 11 bits of counter. The sign bit is never
+ * set, so a signed comparison gives the order. A full counter carries into the microseconds.
  *
- * <p>Source: Kulkarni, Demirbas, Madappa, Avva, Leone, "Logical Physical Clocks", OPODIS 2014, section 3. There the two
- * parts travel apart; here they are one number.
+ * <p>Source: Kulkarni, Demirbas, Madappa, Avva, Leone, "Logical Physical Clocks", OPODIS 2014, section 3. The paper
+ * keeps the two parts in separate numbers.
  *
  * @param packed from 0 to {@link Long#MAX_VALUE}
  */
 public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp> {
-    /** How many bits of {@link #packed} count within a microsecond. */
+    /** The number of low bits of {@link #packed} that hold the counter. */
     public static final int COUNTER_BITS = 11;
 
-    /** Before every timestamp that a clock ever gives out. */
+    /** Smaller than every timestamp that a clock issues. */
     public static final HybridTimestamp ZERO = new HybridTimestamp(0);
 
     /** The largest microsecond that fits. */
@@ -62,12 +62,12 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
         return packed >>> COUNTER_BITS;
     }
 
-    /** Milliseconds since the Unix epoch, cut. */
+    /** Milliseconds since the Unix epoch, rounded down. */
     public long millis() {
         return micros() / 1_000;
     }
 
-    /** The place within the microsecond, 0 to 2047. */
+    /** The counter within the microsecond, 0 to 2047. */
     public int counter() {
         return (int) (packed & COUNTER_MASK);
     }
@@ -75,7 +75,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
     /**
      * The next larger timestamp.
      *
-     * @throws ArithmeticException if there is none: a stamp is refused, never wrapped
+     * @throws ArithmeticException if this is the largest; timestamps never wrap around
      */
     public HybridTimestamp next() {
         if (packed == Long.MAX_VALUE) {
@@ -114,7 +114,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
         return new HybridTimestamp(Long.parseUnsignedLong(hex, 16));
     }
 
-    /** Lower case only: with both, there would be two texts for one time, and their order would not be that of time. */
+    /** Lower case only, so that each timestamp has one text and the texts sort by time. */
     private static boolean isHexDigit(int c) {
         return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
     }

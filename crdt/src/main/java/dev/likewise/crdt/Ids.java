@@ -3,7 +3,7 @@ package dev.likewise.crdt;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 
-/** The rules that every subject and member id obeys, and the one order in which ids are sorted. */
+/** The rules for subject and member ids, and their sort order. */
 public final class Ids {
     /** The longest id, in bytes of UTF-8. */
     public static final int MAX_BYTES = 128;
@@ -61,7 +61,7 @@ public final class Ids {
             char x = a.charAt(i);
             char y = b.charAt(i);
             if (x != y) {
-                // A surrogate stands for a character above every other one; the rest compares as it is.
+                // A surrogate is part of a character above U+FFFF, so it sorts after all other chars.
                 boolean surrogateX = Character.isSurrogate(x);
                 boolean surrogateY = Character.isSurrogate(y);
                 return surrogateX == surrogateY ? Character.compare(x, y) : surrogateX ? 1 : -1;

@@ -3,11 +3,10 @@ package dev.likewise.crdt;
 import java.util.Locale;
 
 /**
- * How far a replica's log goes, and what is in it up to there.
+ * A position in a replica's log. If two logs have the same position, they are equal up to it.
  *
- * @param seq the number of the last record, from 1; 0 before the first
- * @param chain the first 8 bytes of SHA-256 over the previous record's chain and the record; 0 before the first. Two logs
- *     of one replica that agree at a position are the same up to it
+ * @param seq the number of the last record, from 1; 0 before the first record
+ * @param chain the first 8 bytes of SHA-256 over the previous chain and this record; 0 before the first record
  */
 public record LogPosition(long seq, long chain) {
     /** Before the first record. */

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One replica as the others know it.
+ * One replica's entry in the member table.
  *
- * @param addressVersion grows with each change that the replica itself makes to its addresses; at least 0
- * @param gossip where its links are accepted, {@code host:port} each
- * @param http where its clients are served, base URLs
- * @param retired final: a retired replica never comes back
+ * @param addressVersion at least 0; the replica raises it when it changes its addresses
+ * @param gossip the addresses for peers, each {@code host:port}
+ * @param http the base URLs for clients
+ * @param retired whether the replica is retired; retirement is final
  */
 public record Member(long addressVersion, List<String> gossip, List<String> http, boolean retired) {
     /** A member of which only the id is known. */
@@ -35,7 +35,7 @@ public record Member(long addressVersion, List<String> gossip, List<String> http
         return new Member(addressVersion, gossip, http, true);
     }
 
-    /** The younger addresses; retired if either says so. */
+    /** Takes the newer addresses. The result is retired if either entry is. */
     public static Member merge(Member a, Member b) {
         Member younger = BY_ADDRESS_AGE.compare(a, b) >= 0 ? a : b;
         return a.retired || b.retired ? younger.asRetired() : younger;

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All replicas that ever were, as far as this node has heard: grows only, sorted by id. Immutable. */
+/** All replicas that this node knows, also retired ones. Entries are never removed. Immutable, sorted by id. */
 public final class MemberTable {
-    /** Nobody. */
+    /** No members. */
     public static final MemberTable EMPTY = new MemberTable(new TreeMap<>());
 
     private final NavigableMap<ReplicaId, Member> members;
@@ -24,7 +24,7 @@ public final class MemberTable {
         return new MemberTable(changed);
     }
 
-    /** Member by member, see {@link Member#merge}. */
+    /** Merges the entries of each replica by {@link Member#merge}. */
     public static MemberTable merge(MemberTable a, MemberTable b) {
         NavigableMap<ReplicaId, Member> merged = new TreeMap<>(a.members);
         b.members.forEach((id, member) -> merged.merge(id, member, Member::merge));
@@ -40,18 +40,18 @@ public final class MemberTable {
         return get(id).retired();
     }
 
-    /** Whether it is in the table and not retired. */
+    /** Whether a replica is in the table and not retired. */
     public boolean isActive(ReplicaId id) {
         Member member = members.get(id);
         return member != null && !member.retired();
     }
 
-    /** The ids of those that are not retired, sorted. */
+    /** The replicas that are not retired, sorted. */
     public Set<ReplicaId> active() {
         return ids(false);
     }
 
-    /** The ids of those that are, sorted. */
+    /** The retired replicas, sorted. */
     public Set<ReplicaId> retired() {
         return ids(true);
     }

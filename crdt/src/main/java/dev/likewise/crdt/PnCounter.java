@@ -1,12 +1,13 @@
 package dev.likewise.crdt;
 
 /**
- * One replica's column: what it has added and what it has taken back, both growing only.
+ * One replica's column: how much the replica has added, and how much it has taken back. Both numbers only grow. Only
+ * that replica changes the column; other replicas merge it.
  *
- * <p>Source: Shapiro et al., INRIA RR-7506, specification 7. Only its own replica changes a column; all others merge.
+ * <p>Source: Shapiro et al., INRIA RR-7506, specification 7.
  *
- * @param positive what was added, at least 0
- * @param negative what was taken back, at least 0
+ * @param positive the sum of all increments, at least 0
+ * @param negative the sum of all decrements, at least 0
  */
 public record PnCounter(long positive, long negative) {
     /** Nothing counted yet. */
@@ -18,19 +19,19 @@ public record PnCounter(long positive, long negative) {
         }
     }
 
-    /** A net as a column: what a retired replica's is kept as. */
+    /** The smallest column with this net. Columns of retired replicas have this form. */
     public static PnCounter ofNet(long net) {
         return new PnCounter(Math.max(net, 0), Math.max(-net, 0));
     }
 
-    /** This column moved by {@code d}. */
+    /** Adds {@code d} to the net: one of the two numbers grows. */
     public PnCounter plus(long d) {
         return d >= 0
                 ? new PnCounter(Math.addExact(positive, d), negative)
                 : new PnCounter(positive, Math.addExact(negative, Math.negateExact(d)));
     }
 
-    /** What it says in the sum. */
+    /** This column's part of the count. */
     public long net() {
         return positive - negative;
     }
@@ -40,12 +41,12 @@ public record PnCounter(long positive, long negative) {
         return new PnCounter(Math.max(a.positive, b.positive), Math.max(a.negative, b.negative));
     }
 
-    /** Component-wise sum, of two parts of one column. */
+    /** Component-wise sum, for a column that is spread over shards. */
     static PnCounter sum(PnCounter a, PnCounter b) {
         return new PnCounter(Math.addExact(a.positive, b.positive), Math.addExact(a.negative, b.negative));
     }
 
-    /** Whether neither component is below the other's: columns never shrink. */
+    /** Whether both numbers are at least as large as those of the other column. */
     public boolean covers(PnCounter other) {
         return positive >= other.positive && negative >= other.negative;
     }

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The columns of one subject: replica → {@link PnCounter}, zeros left out, sorted by replica. Immutable; an update copies,
- * which for the handful of replicas there are is cheaper than sharing safely.
+ * The columns of one subject: a {@link PnCounter} for each replica. Immutable, sorted by replica, without zeros. An
+ * update copies the vector, which is cheap because there are few replicas.
  */
 public final class PnVector {
     /** No columns. */
@@ -50,7 +50,7 @@ public final class PnVector {
         return new PnVector(ids, values);
     }
 
-    /** A derived column may come to nothing; it must then be as if it never was, or equal counts had unequal vectors. */
+    /** A retired replica's column can fall to zero. It is then removed, so that equal columns give equal vectors. */
     private PnVector without(int at) {
         int n = replicas.length;
         if (n == 1) {
@@ -73,8 +73,8 @@ public final class PnVector {
     }
 
     /**
-     * Column by column the sum: the columns of one subject whose members are spread over shards, each of which has counted
-     * others. Not a merge: of two states of the same columns it would count twice.
+     * Adds the columns of one subject from two shards, which have counted different members. For two states of the same
+     * shard use {@link #merge}: a sum would count twice.
      *
      * @throws ArithmeticException if a column overflows
      */
@@ -89,7 +89,7 @@ public final class PnVector {
         return sum;
     }
 
-    /** The sum of all nets. It can pass below zero for a moment, see {@code docs/counting.md}. */
+    /** The sum of all nets. It is negative for a while if an unlike arrives before its like. */
     public long raw() {
         long sum = 0;
         for (PnCounter column : columns) {
@@ -98,7 +98,7 @@ public final class PnVector {
         return sum;
     }
 
-    /** The count that is served: {@link #raw}, but never below zero. */
+    /** The count that clients see: {@link #raw}, but never below zero. */
     public long count() {
         return Math.max(0, raw());
     }

@@ -1,33 +1,33 @@
 package dev.likewise.crdt;
 
 /**
- * The register of one key: a last-writer-wins element with credits.
+ * The state of one key, such as a user's like of a post: a last-writer-wins register with credits.
  *
- * <p>A removed register stays as a tombstone. A key that was never written reads as {@link #NEVER}.
+ * <p>After a removal the register stays, as a tombstone. A key that was never written reads as {@link #NEVER}.
  *
  * <p>Source: Shapiro, Preguiça, Baquero, Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
- * Types", INRIA RR-7506, 2011, specification 8 (LWW register) and section 3.3.3 (LWW-element-set); the credits are ours,
- * see {@link CountingRule}.
+ * Types", INRIA RR-7506, 2011, specification 8 (LWW register) and section 3.3.3 (LWW-element-set). The credits are our
+ * addition, see {@link CountingRule}.
  *
- * @param stamp when and by whom it was written
+ * @param stamp the time and the replica of the last write
  * @param present whether the member is in the set
- * @param credits who has counted what for it; they add up to 1 if present, else to 0
- * @param since of a present register, when the member came in; a like that is repeated moves the stamp alone. Of an absent one the
- *     stamp's time. It comes with the stamp, so it is the same wherever the stamp is, and has no part in merges. Nor in the
- *     canonical form, as nodes of older versions do not keep it, and their digests have to be the same
+ * @param credits how much each replica has counted; the sum is 1 if present, else 0
+ * @param since when the member joined the set; a repeated like does not change it. In an absent register it is the
+ *     stamp's time. It travels with the stamp and never decides a merge. The canonical form omits it, because older
+ *     nodes do not keep it and must compute the same digests.
  */
 public record Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since) {
-    /** What a key that was never written reads as: absent, with no credits, before every write. */
+    /** The register of a key that was never written: absent, without credits, older than every write. */
     public static final Register NEVER = new Register(Stamp.NEVER, false, Credits.NONE);
 
-    /** A register whose last write changed something. */
+    /** A register whose {@code since} is the time of its stamp. */
     public Register(Stamp stamp, boolean present, Credits credits) {
         this(stamp, present, credits, stamp.time());
     }
 
     public Register {
         if (present ? since.compareTo(stamp.time()) > 0 : !since.equals(stamp.time())) {
-            throw new IllegalArgumentException("an edge of " + stamp + " since " + since);
+            throw new IllegalArgumentException("since: " + since + " does not fit a register with the stamp " + stamp);
         }
         if (credits.sum() != (present ? 1 : 0)) {
             throw new IllegalArgumentException(
@@ -35,7 +35,7 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
         }
     }
 
-    /** The merge: the one with the larger stamp. Commutative, associative, idempotent, as stamps are a total order. */
+    /** Takes the larger stamp. Stamps have a total order, so this is commutative, associative and idempotent. */
     public static Register merge(Register a, Register b) {
         return b.stamp.isAfter(a.stamp) ? b : a;
     }
@@ -44,7 +44,7 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
         return stamp.equals(Stamp.NEVER);
     }
 
-    /** Whether this is the mark that a removal left. */
+    /** Whether the last write was a removal. */
     public boolean isTombstone() {
         return !present && !isNever();
     }

@@ -1,10 +1,10 @@
 package dev.likewise.crdt;
 
 /**
- * The key of one register: a member and what it is a member of; for a like, a user and a post.
+ * The key of one register: a set and one of its members.
  *
- * @param subject what is counted
- * @param member who is counted, see {@link Ids}
+ * @param subject the set that is counted; for a like, the post
+ * @param member for a like, the user; see {@link Ids}
  */
 public record RegisterKey(Subject subject, String member) implements Comparable<RegisterKey> {
     /** The key of a user's like of a post. */

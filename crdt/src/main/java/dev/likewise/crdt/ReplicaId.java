@@ -5,11 +5,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One life of one node's disk: {@code region/node/incarnation}.
+ * The identity of one node's disk: {@code region/node/incarnation}.
  *
- * <p>The incarnation is made when a data directory is created and whenever a node starts over, so that no two disks ever
- * write the same column. Ordered by the text form, everywhere; nothing compares the small numbers that stores and records
- * use in its place.
+ * <p>A node makes a new incarnation when it creates its data directory and when it starts over. So two disks never
+ * write the same column. Ids always sort by their text, never by the small numbers that stores and records use for
+ * them.
  */
 public final class ReplicaId implements Comparable<ReplicaId> {
     private static final Pattern FORM = Pattern.compile("([a-z0-9-]{1,32})/([a-z0-9-]{1,32})/([a-z0-9]{1,32})");
@@ -24,7 +24,7 @@ public final class ReplicaId implements Comparable<ReplicaId> {
         this.nodeEnd = nodeEnd;
     }
 
-    /** Puts an id together; the same checks as {@link #parse}. */
+    /** Builds an id, with the checks of {@link #parse}. */
     public static ReplicaId of(String region, String node, String incarnation) {
         return parse(region + "/" + node + "/" + incarnation);
     }
@@ -32,8 +32,8 @@ public final class ReplicaId implements Comparable<ReplicaId> {
     /**
      * Reads the text form.
      *
-     * @throws IllegalArgumentException if it is not {@code region/node/incarnation}, region and node of {@code [a-z0-9-]},
-     *     the incarnation of {@code [a-z0-9]}, each of 1 to 32 characters
+     * @throws IllegalArgumentException if it is not {@code region/node/incarnation}, region and node of
+     *     {@code [a-z0-9-]}, the incarnation of {@code [a-z0-9]}, each of 1 to 32 characters
      */
     public static ReplicaId parse(String text) {
         Matcher form = FORM.matcher(text);

@@ -1,10 +1,11 @@
 package dev.likewise.crdt;
 
 /**
- * Which shard a key is in. Fixed when a cluster is created.
+ * Assigns keys to shards. The placement is fixed when a cluster is created.
  *
- * @param shards how many shards there are, from 1 to {@link #MAX_SHARDS}
- * @param spread over how many of them one subject's members are spread, from 1 to {@code shards}; its count is the sum
+ * @param shards the number of shards, from 1 to {@link #MAX_SHARDS}
+ * @param spread how many shards hold the members of one subject, from 1 to {@code shards}; the subject's count is the
+ *     sum over these shards
  */
 public record ShardPlacement(int shards, int spread) {
     /** The most shards a cluster can have. */
@@ -19,7 +20,7 @@ public record ShardPlacement(int shards, int spread) {
         }
     }
 
-    /** The shard of one register: (hash(subject) + (hash(member) mod spread)) mod shards, unsigned and without wrapping. */
+    /** The shard of a key: (hash(subject) + (hash(member) mod spread)) mod shards, unsigned and without overflow. */
     public int shardOf(RegisterKey key) {
         long member = spread == 1 ? 0 : Long.remainderUnsigned(SubjectHash.of(key.member()), spread);
         return shard(SubjectHash.of(key.subject().id()), member, shards);
@@ -35,7 +36,7 @@ public record ShardPlacement(int shards, int spread) {
         return found;
     }
 
-    /** The sum is of remainders: where that of the hash wrapped round, two offsets could meet in one shard. */
+    /** Reduces the hash first. If hash + offset overflowed, two offsets could give the same shard. */
     static int shard(long subjectHash, long offset, int shards) {
         return (int) ((Long.remainderUnsigned(subjectHash, shards) + offset) % shards);
     }

@@ -1,13 +1,13 @@
 package dev.likewise.crdt;
 
 /**
- * When and by whom a register was last written: the total order that decides which of two writes wins.
+ * The time and the replica of a write. Of two writes, the larger stamp wins.
  *
- * <p>This is the only comparison of registers there is: local taps, remote registers, snapshots and repair all come through it.
- * Time first; the replica id breaks ties by its text.
+ * <p>Local taps, remote registers, snapshots and repairs all use this one total order: first the time, then the text of
+ * the replica id.
  *
- * @param time when, by the writer's hybrid clock or, for a late tap, by the finger
- * @param replica who wrote it
+ * @param time from the writer's hybrid clock; for a late tap, when the user tapped
+ * @param replica the writer
  */
 public record Stamp(HybridTimestamp time, ReplicaId replica) implements Comparable<Stamp> {
     /** Smaller than the stamp of every write. */
@@ -24,7 +24,7 @@ public record Stamp(HybridTimestamp time, ReplicaId replica) implements Comparab
         return byTime != 0 ? byTime : replica.compareTo(other.replica);
     }
 
-    /** The public version of a register: sixteen hex digits, {@code @}, the replica; its text order is the stamp order. */
+    /** The register's version in the API: 16 hex digits, an at sign, the replica. The texts sort like the stamps. */
     @Override
     public String toString() {
         return time + "@" + replica;

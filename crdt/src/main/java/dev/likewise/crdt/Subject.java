@@ -1,7 +1,7 @@
 package dev.likewise.crdt;
 
 /**
- * What is counted: in the relation {@link Relation#LIKE}, a post.
+ * A set whose members are counted. In the relation {@link Relation#LIKE} it is a post.
  *
  * @param relation from 1 to 255, see {@link Relation}
  * @param id see {@link Ids}
@@ -13,7 +13,7 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         }
     }
 
-    /** The post that likes are counted of. */
+    /** The subject for the likes of a post. */
     public static Subject post(String id) {
         return new Subject(Relation.LIKE, id);
     }

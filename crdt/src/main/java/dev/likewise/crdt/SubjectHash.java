@@ -1,11 +1,11 @@
 package dev.likewise.crdt;
 
 /**
- * The hash that places subjects and members: FNV-1a over the UTF-8 bytes, 64 bits, finished with MurmurHash3's 64-bit
- * mixer, because FNV alone leaves short ids that differ in the last character close together.
+ * The hash that assigns subjects and members to shards: 64-bit FNV-1a over the UTF-8 bytes, then MurmurHash3's mixer.
+ * FNV alone gives similar hashes to short ids that differ in the last character.
  *
- * <p>Part of the format of a data directory: never to change. Test vectors: {@code
- * crdt/src/test/resources/dev/likewise/crdt/subject-hash.tsv}.
+ * <p>The hash is part of the disk format and must never change. Test vectors:
+ * {@code crdt/src/test/resources/dev/likewise/crdt/subject-hash.tsv}.
  *
  * <p>Sources: Fowler, Noll, Vo, RFC 9923, section 2; Appleby, MurmurHash3, {@code fmix64}.
  */
@@ -15,7 +15,7 @@ public final class SubjectHash {
 
     private SubjectHash() {}
 
-    /** All 64 bits, to be read as unsigned. */
+    /** The hash of an id, as an unsigned number. */
     public static long of(String id) {
         long hash = OFFSET_BASIS;
         for (byte b : Ids.utf8(id)) {

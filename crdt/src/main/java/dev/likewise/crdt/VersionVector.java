@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * <p>Source: Parker et al., "Detection of mutual inconsistency in distributed systems", IEEE TSE 9(3), 1983.
  */
 public final class VersionVector {
-    /** Nothing of anybody. */
+    /** No record of any origin. */
     public static final VersionVector EMPTY = new VersionVector(new TreeMap<>());
 
     private final NavigableMap<ReplicaId, LogPosition> positions;
@@ -48,7 +48,7 @@ public final class VersionVector {
         return new VersionVector(changed);
     }
 
-    /** For each origin the position further on; of two at the same number, the one with the larger chain. */
+    /** Takes the later position of each origin. For equal numbers it takes the larger chain. */
     public static VersionVector merge(VersionVector a, VersionVector b) {
         NavigableMap<ReplicaId, LogPosition> merged = new TreeMap<>(a.positions);
         b.positions.forEach((origin, position) -> merged.merge(origin, position, VersionVector::further));
@@ -59,7 +59,7 @@ public final class VersionVector {
         if (a.seq() != b.seq()) {
             return a.seq() > b.seq() ? a : b;
         }
-        // A fork: whoever compares chains must see it; merging only has to be the same on every side.
+        // Different chains mean a fork. Other code detects that; the merge only has to be the same on all nodes.
         return Long.compareUnsigned(a.chain(), b.chain()) >= 0 ? a : b;
     }
 

@@ -1,13 +1,11 @@
 /**
- * Pure values and the laws they obey: stamps, registers, credits, PN vectors, version vectors, members, and the placement of
- * keys on shards.
+ * Pure values and their laws: stamps, registers, credits, columns, version vectors, members, and the placement of keys.
  *
- * <p>Nothing in here knows of time, threads, logging, randomness or I/O; time comes in as an argument. Every type is
- * immutable but {@link dev.likewise.crdt.HybridClock}, and every type that travels or is digested has one canonical
- * binary form, see {@link dev.likewise.crdt.Canonical.Output}.
+ * <p>This package uses no system clock, threads, logging, randomness or I/O. All types are immutable, except
+ * {@link dev.likewise.crdt.HybridClock}. {@link dev.likewise.crdt.Canonical} gives values one binary form.
  *
- * <p>Reading order: {@link dev.likewise.crdt.HybridTimestamp}, {@link dev.likewise.crdt.Stamp},
- * {@link dev.likewise.crdt.Credits}, {@link dev.likewise.crdt.Register}, then {@link dev.likewise.crdt.CountingRule}, which
- * is why the count is exact.
+ * <p>Read in this order: {@link dev.likewise.crdt.HybridTimestamp}, {@link dev.likewise.crdt.Stamp},
+ * {@link dev.likewise.crdt.Credits}, {@link dev.likewise.crdt.Register}, and then
+ * {@link dev.likewise.crdt.CountingRule}, which makes the count exact.
  */
 package dev.likewise.crdt;

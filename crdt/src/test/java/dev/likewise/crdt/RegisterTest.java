@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-class EdgeTest {
+class RegisterTest {
     private static final ReplicaId EU = ReplicaId.parse("eu/n1/a");
     private static final ReplicaId US = ReplicaId.parse("us/n1/a");
     private static final Stamp FIRST = new Stamp(HybridTimestamp.ofMicros(1), EU);

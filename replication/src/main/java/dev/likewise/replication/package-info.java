@@ -1,16 +1,16 @@
 /**
- * The replica as a state machine without I/O: batches of inputs go in; one atomic commit, and the effects that may happen
- * once it is durable, come out. No clock, thread, lock, logging or randomness of its own; the node and the simulator both
- * drive the same code.
+ * The replica as a state machine without I/O. A step takes a batch of inputs. It returns one atomic commit, and effects
+ * that may happen once the commit is durable. The protocol has no clock, thread, lock, logging or randomness of its
+ * own, so the node and the simulator run the same code.
  *
  * <ul>
- *   <li>{@code port}: what a driver provides, and the driver's contract.
- *   <li>{@code wire}: records and frames as bytes.
- *   <li>{@code replica}: one shard on one node.
- *   <li>{@code driver}: what runs replicas, in the node and in the simulator.
- *   <li>{@code link}: one node's links to the others, all shards multiplexed.
+ *   <li>{@code replica}: one shard on one node. Start here.
+ *   <li>{@code driver}: runs replicas, in the node and in the simulator.
+ *   <li>{@code store}: the interface of a store, and the driver's contract.
+ *   <li>{@code link}: the links of one node to its peers.
+ *   <li>{@code wire}: records and messages as bytes.
  *   <li>{@code feed}: a replica's own log as events.
- *   <li>{@code memory}: a store in memory that loses what was not synced, for tests and the simulator.
+ *   <li>{@code memory}: a store in memory that can crash, for tests and the simulator.
  * </ul>
  */
 package dev.likewise.replication;

@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one step of a driver wrote, and the effects that wait until that is durable.
+ * A step that is committed but may not be durable yet. Its effects wait for a sync.
  *
- * @param outcomes of the shards that were stepped, one each
+ * @param outcomes one for each shard that took part
  * @param written whether the step wrote anything
  */
 public record CommittedStep(List<Outcome> outcomes, boolean written) {
     /**
-     * Makes steps durable, with one sync at the most. A step that wrote nothing needs none: what it saw was written by steps
-     * before it, and those were released before it.
+     * Makes steps durable with at most one sync. A step that wrote nothing needs no sync: it read only data of earlier
+     * steps, and those are released first.
      *
      * @return whether the store was synced
-     * @throws dev.likewise.replication.store.StoreException if the steps may not be durable; then none may be released
+     * @throws dev.likewise.replication.store.StoreException if the sync failed; the caller must not release the steps
      */
     public static boolean sync(List<CommittedStep> steps, NodeStore store) {
         boolean needed = steps.stream().anyMatch(CommittedStep::written);
@@ -29,10 +29,10 @@ public record CommittedStep(List<Outcome> outcomes, boolean written) {
     }
 
     /**
-     * Lets the effects of durable steps happen: first everything is published, then taps are answered, then messages leave.
-     * So a client that has its answer reads a count that has its tap in it.
+     * Runs the effects of durable steps: publishes counts, then answers taps, then sends messages. So a client that has
+     * its answer reads a count that includes its tap.
      *
-     * @param durable in the order in which they were made
+     * @param durable the steps, oldest first
      */
     public static void release(List<CommittedStep> durable, Effects effects) {
         List<Outcome.Reply> replies = new ArrayList<>();

@@ -3,29 +3,21 @@ package dev.likewise.replication.driver;
 import dev.likewise.replication.replica.Outcome;
 import java.util.List;
 
-/**
- * What the owner of a driver does with steps that are durable. The methods are called in the order in which they stand here,
- * see {@link CommittedStep#release}.
- */
+/** Carries out the effects of durable steps. {@link CommittedStep#release} calls the methods in this order. */
 public interface Effects {
-    /** Publishes the counts and the view of one shard, and takes note of what peers did wrong. */
+    /** Publishes the counts and the view of one shard, and reports its faults. */
     void publish(Outcome outcome);
 
-    /** Answers taps; their counts are published. */
+    /** Answers taps. Their counts are already published. */
     void answer(List<Outcome.Reply> replies);
 
     /**
-     * Gives messages to the links. Messages may be lost, whole ones.
+     * Gives messages to the links. A link may lose whole messages.
      *
      * @param sends at least one
      */
     void send(List<ShardSend> sends);
 
-    /**
-     * A message of one shard to one peer.
-     *
-     * @param shard the shard's number, here and there
-     * @param send to whom and what
-     */
+    /** A message from one shard to the same shard of a peer. */
     record ShardSend(int shard, Outcome.Send send) {}
 }

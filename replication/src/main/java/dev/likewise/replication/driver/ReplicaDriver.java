@@ -21,24 +21,24 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Runs the replicas of some shards: collects their inputs, steps them, and writes what they changed in one commit. Has no
- * thread and no clock. Not safe for threads: one thread owns it.
+ * Runs the replicas of some shards: collects their inputs, steps them, and writes their changes in one commit. The node
+ * and the simulator both use this class. It has no thread and no clock, and it is not thread-safe.
  */
 public final class ReplicaDriver {
     /** Writes what a step has changed. */
     public interface Committer {
         /**
-         * Writes all of it, or nothing.
+         * Writes all commits atomically.
          *
-         * @param commits of the shards that have changed, may be empty
-         * @param outcomes of all shards that were stepped
+         * @param commits one for each shard that has changed; may be empty
+         * @param outcomes one for each shard that took part in the step
          * @return whether anything was written
-         * @throws dev.likewise.replication.store.StoreException if nothing was written
+         * @throws dev.likewise.replication.store.StoreException if the write failed; nothing was written
          */
         boolean commit(List<Commit> commits, List<Outcome> outcomes);
     }
 
-    /** One shard: its replica, what it gets next, and the links that stand. */
+    /** One shard: its replica, its next inputs, and the state of the links that a reloaded replica must learn. */
     private static final class Shard {
         private final int number;
         private final List<Input> inputs = new ArrayList<>();
@@ -54,16 +54,16 @@ public final class ReplicaDriver {
     private final Stepper.Factory replicas;
     private final NavigableMap<Integer, Shard> shards = new TreeMap<>();
 
-    /** Shards that have inputs, in the order in which the first one came. */
+    /** The shards that have inputs, in the order of their first input. */
     private final List<Shard> touched = new ArrayList<>();
 
-    /** Shards that have more to do than fitted in a step, the longest waiting first. */
+    /** The shards with unfinished work. The first one has waited longest. */
     private final Set<Shard> unfinished = new LinkedHashSet<>();
 
     /**
-     * A driver without replicas; {@link #load} makes them.
+     * Creates a driver without replicas; {@link #load} creates them.
      *
-     * @param numbers of the shards that no other driver steps, at least one
+     * @param numbers the shards of this driver, at least one; no other driver may step them
      */
     public ReplicaDriver(Collection<Integer> numbers, Stepper.Factory replicas) {
         this.replicas = replicas;
@@ -71,12 +71,12 @@ public final class ReplicaDriver {
     }
 
     /**
-     * Makes all replicas, or makes them again after the store has failed. Links that stand come up for each of them as its
-     * next inputs, with what the peer said last. Records, acknowledgements and pulls may be lost at any time and are not
-     * repeated.
+     * Creates all replicas, at the start and after a failure of the store. Each replica gets a {@link Input.PeerUp}
+     * with the last report of each connected peer. Messages are not replayed, because the protocol tolerates their
+     * loss.
      *
-     * @param store open, and everything in it is durable
-     * @param published gets the view of each new replica
+     * @param store an open store whose content is durable
+     * @param published receives the view of each new replica
      */
     public void load(NodeStore store, MemberTable members, Consumer<ShardView> published) {
         close();
@@ -91,7 +91,7 @@ public final class ReplicaDriver {
         }
     }
 
-    /** Gives back what the replicas hold of their store. */
+    /** Closes the replicas, which frees their views of the store. */
     public void close() {
         for (Shard shard : shards.values()) {
             if (shard.replica != null) {
@@ -114,8 +114,8 @@ public final class ReplicaDriver {
     }
 
     /**
-     * Lets one shard go on, in the next step, with work that takes long: the one that has waited longest. A tap so waits for
-     * one piece of such work at most, however many shards have some.
+     * Lets the shard that has waited longest do one piece of its unfinished work in the next step. So a tap waits for
+     * at most one piece, even if many shards have such work.
      */
     public void proceed() {
         Iterator<Shard> longest = unfinished.iterator();
@@ -155,12 +155,12 @@ public final class ReplicaDriver {
     }
 
     /**
-     * Steps every shard that has inputs, and writes what all of them changed at once.
+     * Steps every shard that has inputs, and commits all changes at once.
      *
      * @param now the time of the whole step
-     * @return what waits for a sync
-     * @throws dev.likewise.replication.store.StoreException if nothing was written, or the store cannot be read. The inputs
-     *     are still there for {@link #abandon}, and the replicas must be made again.
+     * @return the step, which now waits for a sync
+     * @throws dev.likewise.replication.store.StoreException if a read or the commit failed. The caller must then
+     *     {@link #abandon} the inputs and {@link #load} the replicas again.
      */
     public CommittedStep step(Now now, Committer committer) {
         List<Outcome> outcomes = new ArrayList<>(touched.size());
@@ -178,7 +178,7 @@ public final class ReplicaDriver {
         return new CommittedStep(outcomes, written);
     }
 
-    /** Forgets the inputs of a step that failed or cannot be made; gives back the taps among them, to be told so. */
+    /** Drops the inputs of a step that failed or cannot run. Returns their taps, so that the caller can fail them. */
     public List<Input.Tap> abandon() {
         List<Input.Tap> taps = new ArrayList<>();
         for (Shard shard : touched) {

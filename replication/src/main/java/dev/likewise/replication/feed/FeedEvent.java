@@ -9,35 +9,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One move of the replica's own credit for one like.
+ * One change of this replica's credit for one like.
  *
- * @param place where it stands in the log; the same event is always at the same place
- * @param type why it moved
+ * @param place the event's place in the log; it never changes
+ * @param type the cause of the change
  * @param key the post and the user
- * @param delta by how much; 1 for a like that was made, −1 for one that was removed, never 0
- * @param stamp when and by whom: of a tap its version, of a correction the moment of its record
+ * @param delta 1 for a new like, −1 for a removed like, any number except 0 for a correction
+ * @param stamp the stamp of the tap; for a correction, the time and origin of its record
  */
 public record FeedEvent(Place place, Type type, RegisterKey key, int delta, Stamp stamp) {
-    /** Why a credit moved. */
+    /** The cause of a change. */
     public enum Type {
-        /** A tap here liked what was not liked here. */
+        /** A local tap made an absent register present. */
         LIKE_CREATED,
-        /** A tap here unliked what was liked here. */
+        /** A local tap made a present register absent. */
         LIKE_REMOVED,
-        /** Another's tap won over one that was counted here, or gave back what was taken back here. */
+        /** Another replica's register won, and it has a different credit for this replica. */
         COUNT_CORRECTED
     }
 
     /**
      * A place in a replica's log.
      *
-     * @param shard the shard whose log it is
-     * @param seq the record's number in it, from 1
-     * @param row which of the record's taps and then corrections, from 0, those that are no events counted too
+     * @param shard the shard of the log
+     * @param seq the number of the record, from 1
+     * @param row the index in the record, from 0: first taps, then corrections. Rows without an event count too.
      */
     public record Place(int shard, long seq, int row) {}
 
-    /** The events of a record of a shard, in order; perhaps none. */
+    /**
+     * The events of a record: first its taps in their order, then its corrections. Repeated taps, relations other than
+     * likes, and repairs of a column have no event.
+     */
     public static List<FeedEvent> allOf(int shard, StoredRecord stored, DecodedRecord record) {
         List<FeedEvent> events = new ArrayList<>();
         int row = 0;

@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * Some consecutive events.
  *
- * @param entries in log order; may be none although there is more, where much was read that is no event
- * @param next where to go on: at or behind the last entry's position
- * @param more whether some of the log was not looked at
+ * @param entries in log order; may be empty although {@code more} is true, if many records had no event
+ * @param next where the next page begins; at or after the position of the last entry
+ * @param more whether a part of the log is still unread
  */
 public record FeedPage(List<Entry> entries, FeedPosition next, boolean more) {
     /**
-     * An event.
+     * An event and its cursor.
      *
-     * @param after where to go on for whoever has seen it
+     * @param after where a consumer continues after this event
      */
     public record Entry(FeedEvent event, FeedPosition after) {}
 

@@ -8,9 +8,11 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * How much of a replica's feed a consumer has seen: of each shard's log how many records, and of at most one record more
- * its first rows. It says nothing of the order in which the logs were read, so a consumer may go on from any position it
- * was ever given and miss nothing, whatever the shards have written since. Immutable.
+ * How much of a replica's feed a consumer has seen: a number of records for each shard, and the first rows of at most
+ * one further record. Immutable.
+ *
+ * <p>A position does not depend on the order in which the logs were read. So a consumer can continue from any position
+ * that it has received and misses no event.
  */
 public final class FeedPosition {
     private static final int NOWHERE = -1;
@@ -19,10 +21,10 @@ public final class FeedPosition {
 
     private final long[] seqs;
 
-    /** The shard whose next record was begun, {@link #NOWHERE} if none was. */
+    /** The shard whose next record is partly seen; {@link #NOWHERE} if there is none. */
     private final int begunShard;
 
-    /** How many rows of that record were seen; 0 if none was begun. */
+    /** The number of rows seen of that record; 0 if there is none. */
     private final int begunRows;
 
     private FeedPosition(long[] seqs, int begunShard, int begunRows) {
@@ -31,32 +33,32 @@ public final class FeedPosition {
         this.begunRows = begunRows;
     }
 
-    /** Before the first record of each of so many shards. */
+    /** The position before the first record of each shard. */
     public static FeedPosition start(int shards) {
         return new FeedPosition(new long[shards], NOWHERE, 0);
     }
 
-    /** Behind so many records of each shard. */
+    /** The position after the given record of each shard. */
     public static FeedPosition behind(Collection<Long> seqs) {
         return new FeedPosition(seqs.stream().mapToLong(Long::longValue).toArray(), NOWHERE, 0);
     }
 
-    /** How many shards there are. */
+    /** The number of shards. */
     public int shards() {
         return seqs.length;
     }
 
-    /** How many records of a shard were seen to their ends. */
+    /** The number of the last record of a shard that is completely seen. */
     public long seq(int shard) {
         return seqs[shard];
     }
 
-    /** How many rows were seen of the record of a shard behind {@link #seq}. */
+    /** The number of rows seen of the record after {@link #seq}. */
     int rows(int shard) {
         return shard == begunShard ? begunRows : 0;
     }
 
-    /** Whether something of any log that ends here was not seen. */
+    /** Whether any shard has unseen records up to {@code end}. */
     public boolean isBefore(FeedPosition end) {
         for (int shard = 0; shard < seqs.length; shard++) {
             if (seqs[shard] < end.seqs[shard]) {
@@ -66,7 +68,7 @@ public final class FeedPosition {
         return false;
     }
 
-    /** Whether more was seen than logs have that end here: whoever gave this position had another log. */
+    /** Whether this position is after {@code end} in any shard. Such a position comes from another log. */
     public boolean isBeyond(FeedPosition end) {
         for (int shard = 0; shard < seqs.length; shard++) {
             boolean begunBehindTheEnd = shard == begunShard && seqs[shard] >= end.seqs[shard];
@@ -77,8 +79,10 @@ public final class FeedPosition {
         return false;
     }
 
-    /** This position where it is not before the other, and the other one where it is: what a consumer goes on from whose
-     * events are not all kept, without being told again what it has seen of other shards. */
+    /**
+     * Takes the later of the two positions for each shard. A consumer continues there when some of its events are
+     * trimmed, and gets no event of the other shards twice.
+     */
     public FeedPosition orLater(FeedPosition oldest) {
         long[] later = new long[seqs.length];
         for (int shard = 0; shard < seqs.length; shard++) {
@@ -88,21 +92,21 @@ public final class FeedPosition {
         return isBegunKept ? new FeedPosition(later, begunShard, begunRows) : new FeedPosition(later, NOWHERE, 0);
     }
 
-    /** When a record was seen to its end; of its shard all before it were. */
+    /** This position, moved to the end of a record. */
     FeedPosition past(int shard, long seq) {
         long[] moved = seqs.clone();
         moved[shard] = seq;
         return new FeedPosition(moved, NOWHERE, 0);
     }
 
-    /** When the rows of a record were seen up to this one, but not all; of its shard all before it were. */
+    /** This position, moved to just after a row that is not the last of its record. */
     FeedPosition within(Place place) {
         long[] moved = seqs.clone();
         moved[place.shard()] = place.seq() - 1;
         return new FeedPosition(moved, place.shard(), place.row() + 1);
     }
 
-    /** Its bytes, to be read by {@link #readFrom}; about three for a shard with a million records. */
+    /** Encodes the position for {@link #readFrom}. A shard with a million records takes about three bytes. */
     public byte[] toBytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream(4 * seqs.length + 4);
         write(out, seqs.length);
@@ -123,10 +127,10 @@ public final class FeedPosition {
     }
 
     /**
-     * Reads what {@link #toBytes} wrote, and leaves what stands behind it.
+     * Reads what {@link #toBytes} wrote, and leaves the rest of the buffer unread.
      *
-     * @param shards how many there have to be
-     * @throws IllegalArgumentException if it is none
+     * @param shards the expected number of shards
+     * @throws IllegalArgumentException if the bytes are not such a position
      */
     public static FeedPosition readFrom(ByteBuffer in, int shards) {
         try {

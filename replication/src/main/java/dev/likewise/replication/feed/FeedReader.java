@@ -15,34 +15,34 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Reads a replica's feed: the logs of all its shards, each in its order, merged by the time of the records as far as they
- * are there. That merge is a courtesy to people who read along. What counts is that each log is in order and that a {@link
- * FeedPosition} names a place in each, so no shard has to wait for another whose clock stands still.
+ * Reads a replica's feed: the own logs of all its shards. Events of one shard are always in order. Across shards the
+ * available records are merged by time, but only to help human readers. A {@link FeedPosition} has a place in each log,
+ * so no shard waits for an idle one.
  *
- * <p>Blocks for the disk. Safe for all threads if the readers are.
+ * <p>Calls block on the disk. Thread-safe if the shard readers are.
  */
 public final class FeedReader {
-    /** About how many bytes of records one page looks at, so that pages end where next to nothing is an event. */
+    /** One page reads about this many bytes at most. So a page ends even if few records have events. */
     static final long PAGE_BYTES = 4 << 20;
 
-    /** About how many bytes of records are held at once, all shards together. */
+    /** About how many bytes of records are in memory at once, for all shards together. */
     static final int HELD_BYTES = 1 << 20;
 
     private final ReplicaId self;
     private final List<ShardReader> shards;
 
-    /** @param shards of the store of this replica, by number */
+    /** @param shards the readers of this replica's store, by shard number */
     public FeedReader(ReplicaId self, List<ShardReader> shards) {
         this.self = self;
         this.shards = List.copyOf(shards);
     }
 
     /**
-     * The events behind a position.
+     * Reads the events after a position.
      *
-     * @param end how much is durable: nothing behind it is shown
-     * @param limit how many at most, at least 1
-     * @throws TrimmedException if the first of them are not kept any more
+     * @param end the durable end of the logs; later events are not returned
+     * @param limit the most events to return, at least 1
+     * @throws TrimmedException if the first of these events are trimmed
      * @throws StoreException if the store cannot be read
      */
     public FeedPage page(FeedPosition after, FeedPosition end, int limit) {
@@ -61,14 +61,14 @@ public final class FeedReader {
         List<Long> seqs = new ArrayList<>();
         for (int shard = 0; shard < shards.size(); shard++) {
             long first = shards.get(shard).logExtent(self).firstSeq();
-            // What was written since is kept, but not durable yet.
+            // The store may have records after the end, but they are not durable yet.
             long kept = first == 0 ? end.seq(shard) : first - 1;
             seqs.add(Math.min(kept, end.seq(shard)));
         }
         return FeedPosition.behind(seqs);
     }
 
-    /** Puts one page together, from the logs that have something new. */
+    /** Builds one page from the logs that have unseen records. */
     private static final class PageWalk {
         private final FeedPosition after;
         private final FeedPosition end;
@@ -83,7 +83,7 @@ public final class FeedReader {
             this.end = end;
             this.limit = limit;
             this.at = after;
-            // A record that was begun comes first: a position can be within one only.
+            // A partly seen record comes first, because a position can be inside only one record.
             byTime = new PriorityQueue<>(
                     Math.max(1, unseen.size()),
                     Comparator.<ShardLog, Boolean>comparing(log -> !isBegun(log))
@@ -111,7 +111,7 @@ public final class FeedReader {
             return new FeedPage(entries, at, at.isBefore(end));
         }
 
-        /** Takes a record's events; false if not all had room. */
+        /** Adds the events of a record. Returns false if the page has no room for all of them. */
         private boolean take(ShardLog log) {
             int seen = isBegun(log) ? after.rows(log.shard()) : 0;
             List<FeedEvent> events = log.events().stream()
@@ -130,7 +130,7 @@ public final class FeedReader {
             return true;
         }
 
-        /** Has the log's next record wait its turn; false if it was trimmed meanwhile, which the next page will say. */
+        /** Queues the log's next record. Returns false if it was trimmed meanwhile; the next page reports that. */
         private boolean goOn(ShardLog log) {
             try {
                 if (log.advance()) {
@@ -143,7 +143,7 @@ public final class FeedReader {
         }
     }
 
-    /** The durable rest of one shard's own log, a record at a time. */
+    /** Iterates over the unseen, durable records of one shard's own log. */
     private static final class ShardLog {
         private final ReplicaId self;
         private final ShardReader store;
@@ -167,15 +167,15 @@ public final class FeedReader {
             this.end = end;
         }
 
-        /** Reads about so many bytes at once. */
+        /** Sets about how many bytes one read fetches. */
         void holdAtMost(int bytes) {
             holdBytes = Math.max(1, bytes);
         }
 
         /**
-         * Goes to the next record; false at the end.
+         * Moves to the next record. Returns false at the end.
          *
-         * @throws TrimmedException if it is not kept any more
+         * @throws TrimmedException if that record is trimmed
          */
         boolean advance() {
             if (held.isEmpty() && readTo < end) {
@@ -206,7 +206,7 @@ public final class FeedReader {
             return at.bytes().length;
         }
 
-        /** The origin's clock when the record was made; never falls from one to the next. */
+        /** The origin's clock when it made the record. It never falls from one record to the next. */
         HybridTimestamp committedAt() {
             return decoded.committedAt();
         }
@@ -216,7 +216,7 @@ public final class FeedReader {
         }
     }
 
-    /** Events behind a position are not kept any more. Without a stack trace: it is an answer, not a fault. */
+    /** The events after a position are trimmed. This is an expected answer, so it has no stack trace. */
     public static final class TrimmedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

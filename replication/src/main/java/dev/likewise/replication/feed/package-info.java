@@ -1,6 +1,6 @@
 /**
- * The change feed of one replica: its own log, of all shards, as events of likes. Pure reading: nothing here writes, waits
- * or knows the time, and whoever calls says how much of the log is durable. See {@code docs/counting.md}, "Events", for
- * the law that the deltas obey.
+ * The change feed of one replica: the own logs of its shards, as events of likes. This package only reads, and has no
+ * clock. The caller says how much of each log is durable. {@code docs/counting.md}, "Events", says how the deltas add
+ * up.
  */
 package dev.likewise.replication.feed;

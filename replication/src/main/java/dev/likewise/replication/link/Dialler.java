@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides when an address is dialled: at once, then after pauses that double, each made shorter by up to a half at random
- * so that nodes which lost each other at the same moment do not meet in step.
+ * Decides when to dial an address: at once, and then after pauses that double. Each pause is shortened at random by up
+ * to a half, so that nodes that lost their links together do not all dial at the same moment.
  *
  * <p>Source: Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015 ("equal jitter").
  */
 final class Dialler {
     private static final int DOUBLINGS_MAX = 16;
 
-    /** One address and what came of it. */
+    /** One address and the result of its last attempt. */
     static final class Target {
         final String address;
         private ReplicaId peer;
@@ -34,7 +34,7 @@ final class Dialler {
             this.address = address;
         }
 
-        /** Who answered there last; {@code null} if nobody has. */
+        /** The replica that last answered at this address; {@code null} if none has. */
         ReplicaId peer() {
             return peer;
         }
@@ -43,7 +43,7 @@ final class Dialler {
             return self;
         }
 
-        /** Whether who answered there is among these. */
+        /** Whether {@link #peer()} is one of these. */
         boolean isOneOf(Collection<ReplicaId> peers) {
             return peer != null && peers.contains(peer);
         }
@@ -68,7 +68,7 @@ final class Dialler {
         setMemberAddresses(Set.of());
     }
 
-    /** Beside the configured addresses, dials these and no others; those where members no longer are, are forgotten. */
+    /** Sets the addresses to dial besides the configured ones. Forgets other addresses unless they are in use. */
     void setMemberAddresses(Set<String> addresses) {
         configured.forEach(address -> targets.computeIfAbsent(address, Target::new));
         addresses.forEach(address -> targets.computeIfAbsent(address, Target::new));
@@ -78,7 +78,7 @@ final class Dialler {
                         && !configured.contains(target.address));
     }
 
-    /** The targets to be dialled now; {@code connected} are the peers to which a link stands. */
+    /** The targets to dial now. {@code connected} holds the peers whose link is up. */
     List<Target> due(long ticks, Collection<ReplicaId> connected) {
         List<Target> due = new ArrayList<>();
         for (Target target : targets.values()) {
@@ -95,9 +95,9 @@ final class Dialler {
     }
 
     /**
-     * A link told who is there.
+     * Notes which peer has answered on a link.
      *
-     * @return the address, if it was dialled
+     * @return the address, if this node dialled the link
      */
     Optional<String> identified(long link, ReplicaId peer) {
         Optional<Target> dialled = of(link);
@@ -105,15 +105,15 @@ final class Dialler {
         return dialled.map(target -> target.address);
     }
 
-    /** A link that was dialled stands. */
+    /** A dialled link is up: resets the pause of its address. */
     void succeeded(long link) {
         of(link).ifPresent(target -> target.failures = 0);
     }
 
     /**
-     * It was this node itself that answered: never again.
+     * This node has dialled itself, and will not dial that address again.
      *
-     * @return the address, if it was dialled
+     * @return the address, if this side dialled the link
      */
     Optional<String> markSelf(long link) {
         Optional<Target> dialled = of(link);
@@ -121,7 +121,7 @@ final class Dialler {
         return dialled.map(target -> target.address);
     }
 
-    /** A link that was dialled is over. */
+    /** A dialled link has ended or failed: schedules the next attempt. */
     void ended(long link, String reason, long ticks) {
         of(link).ifPresent(target -> {
             target.dialling = -1;
@@ -142,7 +142,7 @@ final class Dialler {
         return full - (long) (jitter.nextDouble() * full / 2);
     }
 
-    /** All pauses are over. */
+    /** Makes all addresses due at once. */
     void resetPauses() {
         targets.values().forEach(target -> {
             target.failures = 0;

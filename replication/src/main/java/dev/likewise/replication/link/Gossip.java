@@ -25,11 +25,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * All links of one node. Not safe for threads: the driver calls every method from one thread.
+ * All links of one node. Not thread-safe: the {@link LinkDriver} calls every method from one thread.
  *
- * <p>Frames that arrive are checked and handed to shards; what shards want sent goes out on the link that stands. Which
- * connections there are is decided here: whom to dial and when ({@link Dialler}), which of two stays ({@link Links}), whom
- * to refuse ({@link Handshake}).
+ * <p>This class checks incoming frames and gives them to the shards, and it sends the shards' messages. It also decides
+ * when to dial ({@link Dialler}), which peers to refuse ({@link Handshake}), and which of two connections to keep
+ * ({@link Links}).
  */
 public final class Gossip {
     private static final int REASON_CHARS_MAX = 300;
@@ -42,10 +42,10 @@ public final class Gossip {
     private final Links links;
     private final Membership members;
 
-    /** Tells this run of the node from others on the same disk, or on a copy of it. */
+    /** A random number for this run of the node. It tells this node from one that runs on a copy of its disk. */
     private final long run;
 
-    /** Configured addresses under which nobody was met since this node started. */
+    /** The configured addresses whose node has not been met yet. */
     private final Set<String> unmet;
 
     private boolean allMet;
@@ -55,10 +55,10 @@ public final class Gossip {
     /**
      * @param settings limits and the cluster's identity
      * @param self this replica
-     * @param addresses where it can be reached, as the others are to know it; the version is chosen here
-     * @param members the table as it is durable
-     * @param views gives the durable views of all shards, by number, at any time, without blocking
-     * @param jitter spreads redials, and draws the number of this run
+     * @param addresses the addresses to announce to peers; this class chooses their version
+     * @param members the durable member table
+     * @param views returns the durable views of all shards, by number; must not block
+     * @param jitter randomness for the pauses between dials and for the number of this run
      * @param driver owns the sockets
      */
     public Gossip(
@@ -79,7 +79,7 @@ public final class Gossip {
         this.links = new Links(self);
         this.members = new Membership(self, addresses, members);
         this.unmet = new TreeSet<>(settings.peers());
-        // Whom this node has met before it was started again it need not meet again.
+        // Members that this node knew before its restart count as met.
         members.active().forEach(member -> unmet.removeAll(members.get(member).gossip()));
     }
 
@@ -88,7 +88,7 @@ public final class Gossip {
         return ++lastLinkId;
     }
 
-    /** A connection stands: one that was dialled, or one that was accepted. */
+    /** A dialled or accepted connection is open: sends the Hello. */
     public void connected(Now now, long link, String remoteAddress, boolean dialled) {
         if (stopped) {
             driver.close(link);
@@ -102,7 +102,7 @@ public final class Gossip {
         driver.write(link, added.hello(now, settings, self, run, knowledge()));
     }
 
-    /** A frame came. A frame for a link that this side has closed is ignored. */
+    /** Handles a frame. Ignores it if this side has closed the link. */
     public void received(Now now, long link, Frame frame) {
         Optional<Link> open = links.get(link);
         if (open.isEmpty()) {
@@ -113,7 +113,7 @@ public final class Gossip {
         } catch (IllegalArgumentException malformed) {
             refuse(now, open.get(), Refusal.Code.GARBLED, String.valueOf(malformed.getMessage()));
         }
-        // Not before: whoever never comes to a proper Hello must not keep the link open by talking.
+        // Only after the handshake: a peer without a valid Hello must not keep the link open with other frames.
         if (links.isUp(open.get())) {
             open.get().heardSomething(now.ticks());
         }
@@ -127,14 +127,14 @@ public final class Gossip {
         } else if (links.isUp(link)) {
             routeEstablished(now, link, frame);
         }
-        // Anything else before Hello, or on a link that has lost to another, is late: it will come again.
+        // Other frames are dropped before the Hello and on a replaced link. The peer sends their content again.
     }
 
     private void routeEstablished(Now now, Link link, Frame frame) {
         if (frame.hasReport()) {
             report(now, link, frame.getReport());
         } else {
-            // A kind of a later version brings nothing: whoever sends it must do without an answer.
+            // An unknown kind of frame comes from a newer version. It is ignored and gets no answer.
             Frames.forShard(frame)
                     .ifPresent(brought ->
                             deliver(link, brought.shard(), new Input.Received(link.peer(), brought.message())));
@@ -166,7 +166,7 @@ public final class Gossip {
         }
     }
 
-    /** One link is one peer's: a Hello that comes twice says nothing new, one of somebody else is a fault. */
+    /** A link belongs to one peer. A repeated Hello is ignored, and a Hello of another replica is an error. */
     private static void helloAgain(Link link, Hello hello) {
         if (!hello.getReplica().equals(link.peer().toString())) {
             throw new IllegalArgumentException("a second Hello, of another replica than " + link.peer());
@@ -174,7 +174,7 @@ public final class Gossip {
     }
 
     private void establish(Now now, Link link, ReplicaId peer, Report report) {
-        // These two may find the report garbled, so they come before anything changes.
+        // These two calls throw if the report is malformed, so they come before any other change.
         MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         link.take(now, report);
         takeMembers(now, merged.with(peer, Member.UNKNOWN));
@@ -231,7 +231,7 @@ public final class Gossip {
     private void refused(Now now, Link link, Refusal refusal) {
         String reason = oneLine(refusal.getReason());
         if (refusal.getCode() == Refusal.Code.RETIRED) {
-            // Nobody tells it a member table any more, so this is how a retired replica hears of it.
+            // Peers send no member table to a retired replica. It learns of its retirement from this refusal.
             retire(now, self);
         }
         if (refusal.getCode() == Refusal.Code.SELF) {
@@ -253,7 +253,7 @@ public final class Gossip {
         return link.peer() == null ? link.address : link.peer().toString();
     }
 
-    /** Bytes came that are no frame: the link is closed with a refusal. */
+    /** Refuses and closes a link whose bytes are not a frame. */
     public void garbled(Now now, long link, String detail) {
         links.get(link).ifPresent(open -> refuse(now, open, Refusal.Code.GARBLED, detail));
     }
@@ -277,7 +277,7 @@ public final class Gossip {
         }
     }
 
-    /** Time passes: heartbeats, time limits, redials. At least every 100 ms. */
+    /** Sends heartbeats, closes silent links, and dials. The driver calls this at least every 100 ms. */
     public void tick(Now now) {
         if (stopped) {
             return;
@@ -298,7 +298,7 @@ public final class Gossip {
         return new Knowledge(members.table(), views.get(), unmet.isEmpty());
     }
 
-    /** Whoever has not met all it was told of may not know all members, and must not purge what one of them lacks. */
+    /** Allows the shards to purge. Until all configured peers are met, an unknown member may need a tombstone. */
     private void sayIfAllMet() {
         if (!allMet && unmet.isEmpty()) {
             allMet = true;
@@ -314,7 +314,7 @@ public final class Gossip {
 
     private void dial(Now now) {
         if (members.table().isRetired(self)) {
-            // Everybody would refuse it, again and again.
+            // All peers would refuse this replica.
             return;
         }
         dialler.setMemberAddresses(members.dialable());
@@ -327,30 +327,30 @@ public final class Gossip {
         }
     }
 
-    /** Whether a link stands to the member that says it is reached there. */
+    /** Whether a link is up to a member that announces this address. */
     private boolean isConnected(String address) {
         return links.peers().stream()
                 .anyMatch(peer -> members.table().get(peer).gossip().contains(address));
     }
 
-    /** Sends for a shard; dropped if no link to the peer stands. */
+    /** Sends a shard's message. Drops it if no link to the peer is up. */
     public void send(Now now, ReplicaId to, int shard, Message message) {
         links.to(to).ifPresent(link -> driver.write(link.id, Frames.of(shard, message)));
     }
 
-    /** Forgets the pauses of all addresses: something has changed that makes dialling worth while. */
+    /** Dials all unconnected addresses at once, for example after a cut has healed. */
     public void redialNow(Now now) {
         dialler.resetPauses();
         tick(now);
     }
 
-    /** Takes a replica for retired, which is for good; with the next heartbeats all peers hear of it. */
+    /** Retires a replica for ever. The peers learn it with the next heartbeat. */
     public void retire(Now now, ReplicaId replica) {
         takeMembers(
                 now, members.table().with(replica, members.table().get(replica).asRetired()));
     }
 
-    /** The peers with a link that have said that they know, durably, that a replica is retired. */
+    /** The connected peers that have reported, and so have stored, that a replica is retired. */
     public Set<ReplicaId> whoKnowsRetired(ReplicaId replica) {
         Set<ReplicaId> know = new TreeSet<>();
         for (ReplicaId peer : links.peers()) {
@@ -370,7 +370,7 @@ public final class Gossip {
         stopped = true;
     }
 
-    /** All peers and configured addresses. Immutable. */
+    /** The status of all peers and of all addresses that this node dials. */
     public List<LinkStatus> status() {
         List<LinkStatus> all = new ArrayList<>();
         for (ReplicaId peer : links.peers()) {
@@ -385,7 +385,7 @@ public final class Gossip {
         return all;
     }
 
-    /** Said by this node of itself: nobody misses a link there, also while it cannot be dialled to be sure. */
+    /** Whether this node announces the address itself. It is no missing link, even if a dial cannot confirm that. */
     private boolean isOwn(String address) {
         return members.table().get(self).gossip().contains(address);
     }
@@ -404,7 +404,7 @@ public final class Gossip {
                 link.heard.views());
     }
 
-    /** The one member that says it is there, as with one that has always dialled this node; else the address. */
+    /** The id of the one active member with this address, or else the address. Names a peer that only dials in. */
     private String nameOf(String address) {
         MemberTable table = members.table();
         List<ReplicaId> there = table.active().stream()
@@ -420,18 +420,18 @@ public final class Gossip {
     }
 
     /**
-     * One peer or configured address as an operator sees it. Immutable.
+     * One peer or address, for operators. Immutable.
      *
-     * @param peer the replica id, or the address while that is not known
-     * @param address where it is dialled, or was accepted from
-     * @param up whether a link stands
-     * @param reason why not; empty if up
+     * @param peer the replica id, or the address while the id is unknown
+     * @param address the dialled address, or the remote address of an accepted connection
+     * @param up whether the link is up
+     * @param reason why the link is down; empty if it is up
      * @param dialled whether this side dialled
-     * @param link the driver's id of the link, −1 if none
-     * @param roundTripMicros smallest of the last pings, −1 if none
-     * @param clockOffsetMicros the peer's wall clock minus this one's, by the fastest of the last pings
-     * @param lastHeardTicks when a frame last came, in the ticks of {@code Now}
-     * @param views what the peer says of each shard, by number; empty if nothing yet
+     * @param link the driver's id of the link; −1 if there is none
+     * @param roundTripMicros the shortest recent round trip; −1 if there is none
+     * @param clockOffsetMicros the peer's wall clock minus the own, measured in that round trip
+     * @param lastHeardTicks when the last frame arrived, see {@link Now#ticks}
+     * @param views the peer's report of each shard, by number; empty if the link is down
      */
     public record LinkStatus(
             String peer,
@@ -444,7 +444,7 @@ public final class Gossip {
             long clockOffsetMicros,
             long lastHeardTicks,
             List<PeerView> views) {
-        /** The reason as long as the first attempt is not over. */
+        /** The reason until the first attempt has ended. */
         public static final String NOT_DIALLED = "not dialled yet";
 
         public LinkStatus {
@@ -461,7 +461,7 @@ public final class Gossip {
     }
 
     private static boolean isPlain(int c) {
-        // Half a character would not survive being encoded.
+        // UTF-8 cannot encode half of a surrogate pair.
         return !Character.isISOControl(c) && Character.getType(c) != Character.SURROGATE;
     }
 }

@@ -4,14 +4,14 @@ import dev.likewise.crdt.ShardPlacement;
 import java.util.List;
 
 /**
- * What a node's links are told when it starts.
+ * The settings of a node's links.
  *
  * @param cluster the cluster's name; both sides of a link must agree
- * @param placement shards and spread; likewise
- * @param peers configured addresses, {@code host:port}; one of one node is enough
- * @param heartbeatMillis how often a report is sent on each link
- * @param linkTimeoutMillis after which a link on which nothing came is closed, also one whose handshake is not done
- * @param redialMinMillis the pause after the first failed dial of an address; doubles with each failure, jittered
+ * @param placement shards and spread; both sides must agree
+ * @param peers the configured addresses, each {@code host:port}; one address of one node is enough
+ * @param heartbeatMillis the time between two reports on a link
+ * @param linkTimeoutMillis a link closes after this time without a frame, or without a finished handshake
+ * @param redialMinMillis the pause after the first failed dial; it doubles with each failure, with jitter
  * @param redialMaxMillis the longest pause
  */
 public record GossipSettings(
@@ -34,7 +34,7 @@ public record GossipSettings(
         }
     }
 
-    /** The settings of a node in production: a heartbeat a second, 5 s until a link is given up, redial 0.1 to 5 s. */
+    /** A heartbeat each second, a link timeout of 5 s, and pauses of 0.1 to 5 s between dials. */
     public static GossipSettings standard(String cluster, ShardPlacement placement, List<String> peers) {
         return new GossipSettings(cluster, placement, peers, 1_000, 5_000, 100, 5_000);
     }

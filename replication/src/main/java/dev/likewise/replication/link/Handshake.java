@@ -7,12 +7,12 @@ import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
 import java.util.Optional;
 
-/** Decides whether a Hello is from someone this node may talk to. */
+/** Checks the Hello of a peer. */
 final class Handshake {
     /** The version of the protocol that this code speaks. */
     static final int PROTOCOL = 1;
 
-    /** Why a Hello is refused: a code for the other side's code, a sentence for both sides' people. */
+    /** Why a Hello is refused: a code for the peer, and a sentence for the operators of both sides. */
     record Refused(Refusal.Code code, String reason) {}
 
     private final GossipSettings settings;
@@ -27,7 +27,8 @@ final class Handshake {
     }
 
     /**
-     * Empty if all is well. The protocol comes first: another one may say everything else in another way.
+     * Returns the refusal, or empty if the Hello is accepted. Checks the protocol first, because another version may
+     * encode the other fields differently.
      *
      * @throws IllegalArgumentException if the Hello cannot be read
      */
@@ -63,12 +64,12 @@ final class Handshake {
         return Optional.empty();
     }
 
-    /** Why neither of two nodes goes on. */
+    /** The reason for refusing a node that runs on a copy of this disk. */
     static String copy(ReplicaId self) {
         return "another node runs as " + self + " too, on a copy of its disk; both start over";
     }
 
-    /** Why nothing is taken from a replica. */
+    /** The reason for refusing a retired replica. */
     static String retired(ReplicaId peer) {
         return "replica " + peer + " is retired";
     }

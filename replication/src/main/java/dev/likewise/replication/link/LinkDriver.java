@@ -6,14 +6,15 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.replica.Input;
 
 /**
- * What {@link Gossip} asks of whoever owns the sockets. Called from within {@link Gossip}'s methods, on its thread; no
- * method may block, throw, or call back into {@link Gossip} before it has returned.
+ * The I/O that {@link Gossip} needs. Gossip calls these methods on its own thread. They must not block, throw, or call
+ * back into Gossip.
  */
 public interface LinkDriver {
     /**
      * Opens a connection. The driver answers later with {@link Gossip#connected} or {@link Gossip#closed} for this id.
      *
-     * @param link a new id; the driver numbers accepted connections from the same sequence, see {@link Gossip#nextLinkId}
+     * @param link a new id; the driver numbers accepted connections from the same sequence, see
+     *     {@link Gossip#nextLinkId}
      * @param address {@code host:port}
      */
     void dial(long link, String address);
@@ -21,31 +22,31 @@ public interface LinkDriver {
     /** Writes one frame. It may be lost if the link breaks, and may be dropped if the other side does not read. */
     void write(long link, Frame frame);
 
-    /** Closes a connection after what was written; {@link Gossip#closed} is not called for it any more. */
+    /** Closes a connection after the frames written so far. The driver does not call {@link Gossip#closed} for it. */
     void close(long link);
 
-    /** Hands an input to a shard's mailbox; there is always room, as what peers may have in flight is bounded. */
+    /** Puts an input into a shard's mailbox. There is always room, because peers have bounded data in flight. */
     void deliver(int shard, Input input);
 
     /** Makes the table durable before this returns, then hands it to all shards as {@link Input.Members}. */
     void membersChanged(MemberTable members);
 
-    /** Something for an operator: a refusal, a link up or down. */
+    /** Reports an event to operators. */
     void note(LinkEvent event);
 
     /**
-     * Another node runs as this replica, on a copy of its disk: neither must go on.
+     * Another node runs as this replica, on a copy of its disk. Both nodes must start over.
      *
-     * @param why a sentence for a person
+     * @param why a sentence for operators
      */
     void copied(String why);
 
     /**
-     * Something a person may want to see of a link.
+     * An event of a link, for operators.
      *
-     * @param kind what
-     * @param peer who, its address while not known
-     * @param detail a sentence, empty if the kind says it all
+     * @param kind what happened
+     * @param peer the replica id, or the address while the id is unknown
+     * @param detail a sentence; may be empty
      */
     record LinkEvent(Kind kind, String peer, String detail) {
         /** What happened. */

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * All connections there are, and for each peer the one that stands.
+ * All open connections. For each peer at most one of them is up, which means that it carries the shards' messages.
  *
- * <p>Where both sides dialled at the same time, the connection that the smaller replica id dialled stays; both sides decide
- * so on their own. Where one side dialled twice, it has given up the older.
+ * <p>If both sides dial at the same time, each side keeps the connection that the smaller replica id dialled. If one
+ * side dials twice, it has given up the older connection, so the newer one stays.
  */
 final class Links {
     private final ReplicaId self;
@@ -38,7 +38,7 @@ final class Links {
         return Optional.ofNullable(open.get(id));
     }
 
-    /** The link that stands to a peer. */
+    /** The link to a peer, if one is up. */
     Optional<Link> to(ReplicaId peer) {
         return Optional.ofNullable(up.get(peer));
     }
@@ -47,7 +47,7 @@ final class Links {
         return link.peer() != null && up.get(link.peer()) == link;
     }
 
-    /** Whether a newly identified link is the one to stay. */
+    /** Whether to keep a link whose Hello has just arrived. */
     boolean wins(Link link) {
         Link other = up.get(link.peer());
         if (other == null || other == link || other.dialled == link.dialled) {
@@ -60,7 +60,7 @@ final class Links {
         up.put(link.peer(), link);
     }
 
-    /** Forgets a connection; returns whether it stood. */
+    /** Forgets a connection, and returns whether it was up. */
     boolean remove(Link link) {
         open.remove(link.id);
         return link.peer() != null && up.remove(link.peer(), link);
@@ -70,12 +70,12 @@ final class Links {
         return open.values();
     }
 
-    /** The peers to which a link stands. */
+    /** The peers whose link is up. */
     Set<ReplicaId> peers() {
         return up.keySet();
     }
 
-    /** One connection, from its first byte to its last: who is on the other side, and what was said on it. */
+    /** One connection: its peer, and the reports in both directions. */
     static final class Link {
         final long id;
         final String address;
@@ -95,7 +95,7 @@ final class Links {
             this.lastHeardTicks = ticks;
         }
 
-        /** Who is on the other side; {@code null} before its Hello. */
+        /** The replica on the other side; {@code null} before its Hello. */
         ReplicaId peer() {
             return peer;
         }
@@ -142,9 +142,9 @@ final class Links {
         }
 
         /**
-         * Takes a report of the other side.
+         * Takes a report of the peer.
          *
-         * @return the numbers of the shards it speaks of
+         * @return the numbers of the shards that it updates
          */
         List<Integer> take(Now now, Report report) {
             if (report.getSeenAgeMicros() < 0) {
@@ -160,9 +160,9 @@ final class Links {
     }
 
     /**
-     * Round trips and the other side's clock, from reports that acknowledge each other: the round trip is what passed between
-     * sending a report and hearing that it came, less what the other side held it for. The smallest of the last few is
-     * believed.
+     * Measures the round trip and the peer's clock. Each report confirms the last report of the other side. The round
+     * trip is the time from sending a report to its confirmation, minus the time that the peer held it. The shortest
+     * recent round trip is the most exact sample.
      *
      * <p>Source: Mills, NTP, RFC 5905, section 8 (offset and delay) and section 10 (the sample of least delay).
      */
@@ -174,11 +174,11 @@ final class Links {
         private final ArrayDeque<Sample> samples = new ArrayDeque<>();
 
         /**
-         * Takes one exchange.
+         * Adds a sample.
          *
          * @param roundTripMicros at least 0
-         * @param peerWallMicros the other's wall clock when it sent its report
-         * @param wallMicros the own wall clock when the report came
+         * @param peerWallMicros the peer's wall clock when it sent its report
+         * @param wallMicros the own wall clock when the report arrived
          */
         void add(long roundTripMicros, long peerWallMicros, long wallMicros) {
             if (samples.size() == SAMPLES) {
@@ -187,12 +187,12 @@ final class Links {
             samples.addLast(new Sample(roundTripMicros, peerWallMicros + roundTripMicros / 2 - wallMicros));
         }
 
-        /** The smallest of the last round trips, microseconds; −1 if there was none. */
+        /** The shortest recent round trip; −1 without a sample. */
         long roundTripMicros() {
             return samples.stream().mapToLong(Sample::roundTripMicros).min().orElse(-1);
         }
 
-        /** The other's wall clock minus the own one, microseconds, by the fastest of the last exchanges; 0 if none. */
+        /** The peer's wall clock minus the own, from the shortest recent round trip; 0 without a sample. */
         long offsetMicros() {
             long least = roundTripMicros();
             return samples.stream()

@@ -7,10 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * The member table as this node tells it: what it has heard of the others, and its own addresses, which nobody else may
- * change.
- */
+/** The member table that this node reports. Only this node decides about its own addresses in it. */
 final class Membership {
     private final ReplicaId self;
     private final Member addresses;
@@ -18,8 +15,8 @@ final class Membership {
     private MemberTable announced;
 
     /**
-     * @param addresses where this replica can be reached; the version is chosen here
-     * @param durable the table as it is durable
+     * @param addresses the addresses of this replica; this class chooses their version
+     * @param durable the table in the store
      */
     Membership(ReplicaId self, Member addresses, MemberTable durable) {
         this.self = self;
@@ -32,15 +29,15 @@ final class Membership {
         return table;
     }
 
-    /** Takes a table that covers the one before. */
+    /** Takes a table into which the current one is already merged. */
     void take(MemberTable merged) {
-        // At each tick there is nothing new.
+        // Each tick calls this with an unchanged table.
         if (!merged.equals(table)) {
             table = withOwn(merged);
         }
     }
 
-    /** The table, if it is not the one that was given here before, or was durable at the start. */
+    /** The table, if it has changed since the last call or since the start. */
     Optional<MemberTable> news() {
         if (table.equals(announced)) {
             return Optional.empty();
@@ -49,7 +46,7 @@ final class Membership {
         return Optional.of(table);
     }
 
-    /** Where the others that are not retired can be dialled, sorted. */
+    /** The addresses of all other active members, sorted. */
     NavigableSet<String> dialable() {
         NavigableSet<String> dialable = new TreeSet<>();
         table.asMap().forEach((replica, member) -> {
@@ -64,7 +61,7 @@ final class Membership {
         return heard.with(self, aged(heard.get(self), addresses));
     }
 
-    /** The addresses with a version above that of other ones known so far, as long as there is one. */
+    /** The own entry. If the table has other addresses, raises the version, unless it is already the largest. */
     private static Member aged(Member known, Member now) {
         boolean same = known.gossip().equals(now.gossip()) && known.http().equals(now.http());
         if (same || known.addressVersion() == Long.MAX_VALUE) {

@@ -30,18 +30,15 @@ final class Reports {
     private Reports() {}
 
     /**
-     * What a node tells its peers of itself.
+     * The state that a node reports.
      *
-     * @param members all replicas that it has heard of
+     * @param members all replicas that it knows
      * @param views its shards, by number
-     * @param allMet whether it has met each peer that it was told of
+     * @param allMet whether it has met all its configured peers
      */
     record Knowledge(MemberTable members, List<ShardView> views, boolean allMet) {}
 
-    /**
-     * Writes this side's reports on one link: what has changed since the last report that the other side is known to have
-     * seen. So a lost report costs nothing but time.
-     */
+    /** Writes this side's reports, and remembers them until the peer confirms one. */
     static final class Writer {
         private static final int UNSEEN_MAX = 64;
 
@@ -104,9 +101,9 @@ final class Reports {
         }
 
         /**
-         * The other side has seen a report.
+         * The peer confirms a report, which becomes the base for the next differences.
          *
-         * @return when that report was sent, in ticks; empty if it was too long ago or never
+         * @return when that report was sent, in ticks; empty if it is unknown or forgotten
          */
         Optional<Long> seen(long seenNumber) {
             Sent sent = unseen.get(seenNumber);
@@ -119,7 +116,10 @@ final class Reports {
         }
     }
 
-    /** Puts the other side's reports on one link together to what it says now of each shard. */
+    /**
+     * Adds up the peer's reports to a complete view of each shard. The views are the base for the next difference on
+     * this link. Shards get these same objects as inputs.
+     */
     static final class Reader {
         private final List<PeerView> views;
         private final Set<ReplicaId> retired = new TreeSet<>();
@@ -132,10 +132,10 @@ final class Reports {
         }
 
         /**
-         * Takes a report, unless a later one was taken before.
+         * Takes a report, unless it is a duplicate or older than the last one.
          *
-         * @return the numbers of the shards it speaks of
-         * @throws IllegalArgumentException if it names a shard that there is not
+         * @return the numbers of the shards that it updates
+         * @throws IllegalArgumentException if it names a shard that does not exist
          */
         List<Integer> take(Report report, long ticks) {
             if (report.getNumber() <= number) {
@@ -157,7 +157,7 @@ final class Reports {
             return List.copyOf(shards);
         }
 
-        /** Whether the other side knows more of the members than before, which it then does in every shard. */
+        /** Takes new retirements and the all-met flag into the views of all shards. Returns whether any was new. */
         private boolean takeMembership(Report report) {
             boolean more = report.getAllMet() && !allMet;
             allMet |= report.getAllMet();
@@ -188,7 +188,7 @@ final class Reports {
                     allMet);
         }
 
-        /** Not the maximum: what a peer says of itself now is what counts, also where it went back. */
+        /** Overwrites and does not merge: the peer's latest position counts, even if it went back. */
         private static VersionVector overwritten(VersionVector known, VersionVector changed) {
             VersionVector vector = known;
             for (var entry : changed.asMap().entrySet()) {
@@ -210,7 +210,7 @@ final class Reports {
             return number;
         }
 
-        /** When it came, in ticks. */
+        /** When the last report arrived, in ticks. */
         long cameAt() {
             return cameAt;
         }

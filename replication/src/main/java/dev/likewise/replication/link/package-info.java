@@ -1,5 +1,5 @@
 /**
- * One node's links to the others, all shards multiplexed: handshake, heartbeats, which of two connections stays, whom to
- * dial. A state machine; the driver owns sockets and time.
+ * The links of one node: dialling, handshake, reports and members. One link carries all shards. Start at
+ * {@link dev.likewise.replication.link.Gossip}, a state machine whose driver owns the sockets and the clock.
  */
 package dev.likewise.replication.link;

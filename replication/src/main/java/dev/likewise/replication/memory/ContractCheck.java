@@ -4,8 +4,8 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import java.util.HashSet;
@@ -14,8 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What every store relies on and a real one does not look after, as it would cost a read for each write. Every breach is
- * an {@link IllegalStateException} that names shard, thing and what was expected.
+ * Checks the assumptions that all stores make about a commit. A real store does not check them, because each write
+ * would need a read. A violation throws an {@link IllegalStateException} with the shard, the value and the expected
+ * value.
  */
 final class ContractCheck {
     private final Commit commit;
@@ -37,7 +38,7 @@ final class ContractCheck {
         check.state();
     }
 
-    /** Each key once, and replaced by someone who knows what is there. */
+    /** Each key appears once, and its {@code before} is the stored register. */
     private void registers() {
         Set<RegisterKey> seen = new HashSet<>();
         for (RegisterWrite write : commit.registers()) {
@@ -50,7 +51,7 @@ final class ContractCheck {
         }
     }
 
-    /** Absolute, so never below what is held, save where they are derived from the registers. */
+    /** Columns never shrink, except those of retired replicas. */
     private void columns() {
         commit.columns().forEach((subject, written) -> {
             PnVector before = held.columnsOf(subject);
@@ -64,7 +65,7 @@ final class ContractCheck {
         });
     }
 
-    /** Each origin's records go on where V ended, and V then ends with the last. */
+    /** Each origin's records continue the old applied vector and end at the new one. */
     private void records() {
         SortedMap<ReplicaId, LogPosition> ends = new TreeMap<>();
         for (StoredRecord record : commit.records()) {
@@ -79,7 +80,7 @@ final class ContractCheck {
         });
     }
 
-    /** Nothing is erased that V does not stand for. */
+    /** Only applied records are trimmed. */
     private void trims() {
         commit.trims()
                 .forEach((origin, last) -> require(
@@ -89,7 +90,7 @@ final class ContractCheck {
                         "at most " + commit.state().applied().seq(origin)));
     }
 
-    /** Nothing in it ever goes back. */
+    /** The applied and purged vectors, the horizon and the clock never go back. */
     private void state() {
         ShardState before = held.state();
         ShardState after = commit.state();

@@ -19,14 +19,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A store in memory that can crash. What it holds outlives it: {@link #crash} and {@link #reopen} close this store and
- * give another one with what is left; like a write-ahead log, a crash keeps a prefix of the commits that were not synced,
- * each whole, and whatever a store finds when it is opened is durable.
+ * A store in memory that can crash. {@link #crash} and {@link #reopen} close this store and return a new one with the
+ * surviving data. Like a write-ahead log, a crash keeps a prefix of the unsynced commits, each as a whole. All data in
+ * a newly opened store is durable.
  *
- * <p>Crashing and syncing cost what was not synced, not what is held. One lock guards all shards.
+ * <p>The cost of a crash or sync depends only on the unsynced data. One lock guards all shards.
  *
- * <p>Commits that break the driver's contract are refused whole, with an {@link IllegalStateException}: a register
- * replaced that is not what is held, a key twice, a gap in a log, a column or state that goes back.
+ * <p>A commit that breaks the driver's contract throws an {@link IllegalStateException} and changes nothing. Examples:
+ * a wrong old register, a duplicate key, a gap in a log, a column or state that goes back.
  */
 public final class MemoryNodeStore implements NodeStore {
     private final Disk disk;
@@ -40,16 +40,16 @@ public final class MemoryNodeStore implements NodeStore {
         this.faults = faults;
     }
 
-    /** A new store in which nothing goes wrong. */
+    /** Creates a store that never fails. */
     public static MemoryNodeStore create(int shards) {
         return create(shards, MemoryFaults.NONE);
     }
 
     /**
-     * A new store.
+     * Creates a store.
      *
-     * @param shards how many, at least 1
-     * @param faults what goes wrong, in this store and in those that come after it
+     * @param shards the number of shards, at least 1
+     * @param faults the failures of this store and of its successors
      */
     public static MemoryNodeStore create(int shards, MemoryFaults faults) {
         if (shards < 1) {
@@ -64,10 +64,10 @@ public final class MemoryNodeStore implements NodeStore {
     }
 
     /**
-     * Loses what was not synced, but for the oldest commits.
+     * Loses the unsynced commits, except the oldest ones.
      *
-     * @param keep how many calls of {@link #commit} that were not synced survive, 0 to {@link #unsynced}
-     * @return the store to go on with; this one is closed
+     * @param keep how many unsynced calls of {@link #commit} survive, 0 to {@link #unsynced}
+     * @return the new store; this one is closed
      */
     public MemoryNodeStore crash(int keep) {
         synchronized (disk) {
@@ -81,10 +81,10 @@ public final class MemoryNodeStore implements NodeStore {
     }
 
     /**
-     * Closes, if need be, and opens again; nothing is lost. After a failed sync this is one way that it may go; {@link
-     * #crash(int)} is the other.
+     * Opens the store again without any loss. After a failed sync, a real store may behave like this or like
+     * {@link #crash(int)}.
      *
-     * @return the store to go on with; this one is closed
+     * @return the new store; this one is closed
      */
     public MemoryNodeStore reopen() {
         synchronized (disk) {
@@ -92,7 +92,7 @@ public final class MemoryNodeStore implements NodeStore {
         }
     }
 
-    /** Another store with what is durable in this one, open or closed, as if the disk had been copied. */
+    /** Copies the disk: returns another store with the durable data. This store may be open or closed. */
     public MemoryNodeStore copy() {
         synchronized (disk) {
             requireNotPassedOn();
@@ -105,17 +105,17 @@ public final class MemoryNodeStore implements NodeStore {
         return read(Disk::unsynced);
     }
 
-    /** About how many bytes all of it would take on a disk. */
+    /** The estimated size on a disk. */
     public long bytes() {
         return read(Disk::bytes);
     }
 
-    /** A shard's derived rows: what each member likes, newest first. A copy. */
+    /** A copy of a shard's rows of members' lists, each list newest first. */
     public NavigableSet<MemberRow> memberRows(int shard) {
         return read(held -> held.shard(shard).derived.members());
     }
 
-    /** A shard's derived rows: the tombstones by origin and record. A copy. */
+    /** A copy of a shard's purge queue, sorted by origin and record. */
     NavigableSet<TombstoneRow> tombstoneRows(int shard) {
         return read(held -> held.shard(shard).derived.tombstones());
     }
@@ -227,8 +227,8 @@ public final class MemoryNodeStore implements NodeStore {
     }
 
     /**
-     * What outlives a store: the shards as they are now, and the changes since the last sync, so that a crash costs what it
-     * loses. Not safe for threads; a store holds this object's monitor around each call.
+     * The data that outlives a store: the current shards, and an undo log since the last sync. Not thread-safe: the
+     * store holds this object's monitor during each call.
      */
     static final class Disk {
         private final List<ShardImage> shards;
@@ -250,7 +250,7 @@ public final class MemoryNodeStore implements NodeStore {
             this.members = members;
         }
 
-        /** Another disk with what is durable on this one. */
+        /** Copies the durable data. */
         Disk copyDurable() {
             Disk copy = new Disk(new ArrayList<>(), members);
             shards.forEach(shard -> copy.shards.add(shard.copy()));
@@ -266,7 +266,7 @@ public final class MemoryNodeStore implements NodeStore {
             return shards.get(shard);
         }
 
-        /** Those rows behind one that a caller wants, as in {@link dev.likewise.replication.store.NodeStore#memberRows}. */
+        /** The matching rows after the given one, see {@link NodeStore#memberRows}. */
         List<MemberRow> memberRows(Optional<MemberRow> after, Predicate<MemberRow> wanted, int limit) {
             return shards.stream()
                     .flatMap(shard -> shard.derived.membersAfter(after).stream()
@@ -330,22 +330,22 @@ public final class MemoryNodeStore implements NodeStore {
         }
     }
 
-    /** What goes wrong with a store in memory: asked at each write, under the store's lock, so it must not call the store. */
+    /** Injects failures. The store calls it under its lock, so it must not call the store. */
     public interface MemoryFaults {
-        /** Nothing ever goes wrong. */
+        /** No failures. */
         MemoryFaults NONE = new MemoryFaults() {};
 
-        /** Whether this commit, or this saving of the member table, fails and writes nothing. */
+        /** Whether this write of commits or of the member table fails. A failed write changes nothing. */
         default boolean writeFails() {
             return false;
         }
 
         /**
-         * Whether this sync fails.
+         * Decides whether this sync fails.
          *
-         * @param unsynced how many commits it was to make durable
-         * @return empty if it succeeds; if it fails, how many of the oldest it made durable all the same, 0 to {@code
-         *     unsynced}
+         * @param unsynced the number of commits to make durable
+         * @return empty for success; for a failure, how many of the oldest commits still become durable, 0 to
+         *     {@code unsynced}
          */
         default OptionalInt syncFails(int unsynced) {
             return OptionalInt.empty();

@@ -6,10 +6,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.LogExtent;
 import dev.likewise.replication.store.ShardReader.StagedSnapshot;
 import dev.likewise.replication.store.ShardReader.Tombstone;
-import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Reads one shard under the store's lock; visits read a copy, so that visitors may take their time or commit. */
+/** Reads one shard under the store's lock. Visitors get a copy, so they may be slow and may commit. */
 final class MemoryReader implements ShardReader {
     private final MemoryNodeStore store;
     private final int shard;
@@ -123,7 +123,7 @@ final class MemoryReader implements ShardReader {
         }
     }
 
-    /** A map's content at one moment, cheaper than a map. */
+    /** A copy of a map's entries. Two lists are cheaper to build than a map. */
     private record Rows<K, V>(List<K> keys, List<V> values) {
         static <K, V> Rows<K, V> of(Map<K, V> map) {
             return new Rows<>(new ArrayList<>(map.keySet()), new ArrayList<>(map.values()));

@@ -32,7 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What one shard holds now. Knows nothing of what is durable; whoever applies a commit keeps the change to undo it. */
+/** The current content of one shard, durable or not. Each commit returns a {@link Change} that can undo it. */
 final class ShardImage {
     final NavigableMap<RegisterKey, StoredRegister> registers;
     final NavigableMap<Subject, PnVector> columns;
@@ -81,12 +81,12 @@ final class ShardImage {
         return columns.getOrDefault(subject, PnVector.EMPTY);
     }
 
-    /** The registers of one subject, a view: an id and a NUL is the next id that could be. */
+    /** A view of one subject's registers. */
     NavigableMap<RegisterKey, StoredRegister> registersOf(Subject subject) {
         return of(subject, "", registers);
     }
 
-    /** Those of one subject behind a member, a view. */
+    /** A view of one subject's registers after a member. The id with a NUL appended is the next possible id. */
     static NavigableMap<RegisterKey, StoredRegister> of(
             Subject subject, String after, NavigableMap<RegisterKey, StoredRegister> registers) {
         Subject next = new Subject(subject.relation(), subject.id() + '\0');
@@ -110,7 +110,7 @@ final class ShardImage {
         commit.trims().forEach((origin, last) -> trimmed.addAll(trim(origin, last)));
         Deque<StageWrite> stageBefore = new ArrayDeque<>();
         commit.stage().forEach(write -> stage.apply(write).forEach(stageBefore::addFirst));
-        // After the rows that follow from the registers: these say what is so in the end.
+        // Explicit rows come last, so that they override the rows derived from the registers.
         Deque<MemberRowWrite> memberRowsBefore = new ArrayDeque<>();
         commit.memberRows().forEach(write -> memberRowsBefore.addFirst(derived.write(write)));
         state = commit.state();
@@ -180,16 +180,16 @@ final class ShardImage {
     }
 
     /**
-     * What it takes to undo one commit of one shard, the size of the commit and not of the shard.
+     * The undo information of one commit.
      *
      * @param shard the shard's number
-     * @param registers what was replaced
-     * @param columnsBefore the columns of the subjects that were written, before
-     * @param records what was added to the log
-     * @param trimmed what was erased from the log
-     * @param stageBefore what takes back the changes of the stage, in the order in which it is to be applied
-     * @param memberRowsBefore what takes back the rows that were made anew, in the order in which it is to be applied
-     * @param stateBefore the shard's state before
+     * @param registers the replaced registers
+     * @param columnsBefore the old columns of the written subjects
+     * @param records the records added to the log
+     * @param trimmed the records erased from the log
+     * @param stageBefore the writes that restore the staged snapshot, in order
+     * @param memberRowsBefore the writes that restore explicitly written rows, in order
+     * @param stateBefore the shard's old state
      */
     record Change(
             int shard,
@@ -201,7 +201,7 @@ final class ShardImage {
             List<MemberRowWrite> memberRowsBefore,
             ShardState stateBefore) {}
 
-    /** The log records of one shard, by origin and number. There are gaps where a snapshot took the place of records. */
+    /** The log records of one shard, by origin and number. A snapshot can leave gaps. */
     static final class Log {
         private final Map<ReplicaId, NavigableMap<Long, StoredRecord>> origins = new HashMap<>();
 
@@ -219,7 +219,7 @@ final class ShardImage {
             origins.get(record.origin()).remove(record.seq());
         }
 
-        /** Erases the front of one origin's log; returns what was there. */
+        /** Erases the beginning of one origin's log, and returns the erased records. */
         List<StoredRecord> trim(ReplicaId origin, long last) {
             NavigableMap<Long, StoredRecord> records = origins.getOrDefault(origin, new TreeMap<>());
             NavigableMap<Long, StoredRecord> front = records.headMap(last, true);
@@ -277,7 +277,7 @@ final class ShardImage {
             return new Stage(this);
         }
 
-        /** Applies a change; returns those that take it back, to be applied in their order. */
+        /** Applies a write. Returns the writes that undo it, in order. */
         List<StageWrite> apply(StageWrite write) {
             if (write instanceof StageWrite.Put put) {
                 byte[] before = chunks(put.id()).put(put.chunk(), put.content());
@@ -323,7 +323,7 @@ final class ShardImage {
         }
     }
 
-    /** About how many bytes a row would take on a disk: ids by their characters, numbers as if they were fixed. */
+    /** Estimates the size of rows on a disk: one byte for each character, and a fixed size for each number. */
     private static final class RowSizes {
         private static final int NUMBER = 8;
         private static final int CREDIT = 4;
@@ -351,7 +351,7 @@ final class ShardImage {
         }
     }
 
-    /** The rows that follow from the registers of one shard: each present register in its member's list, each tombstone queued. */
+    /** The indexes of the registers: the members' lists of present registers, and the purge queue of tombstones. */
     static final class DerivedRows {
         private static final RegisterKey FIRST_KEY = RegisterKey.like("\1", "\1");
 
@@ -398,7 +398,7 @@ final class ShardImage {
             return new TombstoneRow(register.stamp().replica(), stored.tombstoneSeq(), key);
         }
 
-        /** Those that one origin's log brought, up to a record; a view. */
+        /** A view of the tombstones from one origin's log, up to a record. */
         SortedSet<TombstoneRow> tombstonesOf(ReplicaId origin, Optional<Tombstone> after, long lastSeq) {
             TombstoneRow from = after.map(row -> new TombstoneRow(origin, row.seq(), row.key()))
                     .orElse(new TombstoneRow(origin, 0, FIRST_KEY));
@@ -406,13 +406,13 @@ final class ShardImage {
             return from.compareTo(to) < 0 ? tombstones.subSet(from, after.isEmpty(), to, false) : new TreeSet<>();
         }
 
-        /** Writes one row whatever the registers say; returns what takes that back. */
+        /** Writes one row without regard to the registers. Returns the write that undoes it. */
         MemberRowWrite write(MemberRowWrite write) {
             boolean changed = write.there() ? members.add(write.row()) : members.remove(write.row());
             return new MemberRowWrite(write.row(), changed != write.there());
         }
 
-        /** A view. */
+        /** A view of the rows after the given one. */
         SortedSet<MemberRow> membersAfter(Optional<MemberRow> after) {
             return after.<SortedSet<MemberRow>>map(row -> members.tailSet(row, false))
                     .orElse(members);
@@ -427,11 +427,11 @@ final class ShardImage {
         }
 
         /**
-         * A derived row: a tombstone in the queue of those to be purged. Sorted by origin and the record that brought it.
+         * A row of the purge queue.
          *
-         * @param origin whose log brought it
-         * @param seq the number of the record in that log
-         * @param key where it stands
+         * @param origin the replica that wrote the tombstone
+         * @param seq the number of its record in that replica's log
+         * @param key the key of the tombstone
          */
         record TombstoneRow(ReplicaId origin, long seq, RegisterKey key) implements Comparable<TombstoneRow> {
             private static final Comparator<TombstoneRow> ORDER = Comparator.comparing(TombstoneRow::origin)

@@ -1,7 +1,8 @@
 /**
- * A store in memory, for tests and the simulator: it keeps what was synced apart from what was only committed, loses the
- * latter when it crashes, and refuses every commit that breaks the driver's contract.
+ * A store in memory for tests and the simulator. A crash loses the commits that were not synced. The store refuses
+ * every commit that breaks the driver's contract.
  *
- * <p>Only {@code crdt} and {@code port} may come in. Nothing here is used by a node in production.
+ * <p>A node never uses this package; {@code ArchitectureTest} checks that. It is main code because {@code likewise sim}
+ * needs it at run time, and the launcher builds no test code.
  */
 package dev.likewise.replication.memory;

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One comparison with one peer, at a moment when both have the same applied vector. First both send the hashes of all buckets.
- * If some differ, both send the registers of a few of these buckets, and each merges what it lacks.
+ * One comparison with one peer, at a moment when both have the same applied vector. First both send the hashes of all
+ * buckets. If some differ, both send the registers of a few of these buckets, and each merges what it lacks.
  *
- * <p>Both sides go through the same buckets in the same order. Chunks alternate: each one answers the chunk before it and asks
- * for the next, until both sides have sent their last. The smaller replica id begins. So at most one chunk is in flight. If it
- * is lost, both sides give up and compare again later.
+ * <p>Both sides go through the same buckets in the same order. Chunks alternate: each one answers the chunk before it
+ * and asks for the next, until both sides have sent their last. The smaller replica id begins. So at most one chunk is
+ * in flight. If it is lost, both sides give up and compare again later.
  */
 final class Comparison implements AutoCloseable {
     /** The most buckets that one comparison exchanges. The next comparison takes the rest. */
@@ -59,7 +59,7 @@ final class Comparison implements AutoCloseable {
 
     private BucketRows rows;
 
-    /** Whether it is this side's turn to send a chunk. */
+    /** Whether this side must send the next chunk. */
     private boolean owes;
 
     private boolean theirLast;
@@ -106,7 +106,7 @@ final class Comparison implements AutoCloseable {
         return theirs != null;
     }
 
-    /** Whether {@link #work} has something to do; else the peer's answer is awaited. */
+    /** Whether {@link #work} has something to do. If not, the comparison waits for the peer. */
     boolean hasWork() {
         return mine == null || owes || checksColumns();
     }
@@ -194,8 +194,9 @@ final class Comparison implements AutoCloseable {
     }
 
     /**
-     * Merges registers that should have been here, by the same rule as those of a snapshot. The own column stays as far from the
-     * own credits as before. If the column was right while a register was lost, an audit repairs the column later.
+     * Merges missing registers by the same rule as those of a snapshot. This keeps any difference between the own
+     * column and the own credits. So a column that still counted a lost register now counts it twice, until an audit
+     * repairs it.
      */
     private void merge(StepState step, List<DecodedChunk.Row> registers) {
         step.load(registers.stream().map(DecodedChunk.Row::key).toList());
@@ -238,7 +239,7 @@ final class Comparison implements AutoCloseable {
         return waits && ticks - movedAt >= settings.giveUpMillis() + 2 * (scannedAt - startedAt);
     }
 
-    /** The differences that were found, in one fault; to be reported once, at the end. */
+    /** All differences in one fault. The caller reports it once, at the end. */
     Optional<Fault> fault() {
         return found.buckets == 0
                 ? Optional.empty()
@@ -285,7 +286,10 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    /** Counts keys and names a few posts. It never names a user: that is private, and the subject of other relations may be one. */
+    /**
+     * Counts keys and names a few posts. User ids are private, so it names no members and no subjects of other
+     * relations.
+     */
     private static final class Keys {
         private static final int NAMED_MAX = 10;
 

@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The sending half of the count lane: says the newest own columns to peers that are behind, ahead of the records that lead
- * to them. A peer to which everything is sent hears nothing, its records say it all.
+ * The sending half of the count lane. It sends the newest own columns to peers that are behind, ahead of the records. A
+ * peer that was sent all records gets no columns this way.
  *
- * <p>When a link stands and more waits than one message takes, all that has moved since the one before goes first, and a
- * pass over the records that the peer lacks finds what is not remembered; until all of it is said, no record goes. So one
- * round trip after a cut the counts are those of both sides.
+ * <p>When a link comes up and the missing records need more than one message, the records wait. First a pass over these
+ * records finds the changed subjects that the backlog does not remember. Then the columns of all changed subjects are
+ * sent. So one round trip after a cut, the counts include both sides.
  *
- * <p>A frame says what the step's commit makes durable, and where the own log ends with it; like every effect it leaves
- * only then.
+ * <p>A message has the columns and the end of the own log after this step. Like every effect, it leaves only when the
+ * step is durable.
  */
 final class CountLaneSender {
     private final ReplicaId self;
@@ -41,7 +41,7 @@ final class CountLaneSender {
     }
 
     /**
-     * A link to a peer stands.
+     * A link to a peer has come up.
      *
      * @param end the number of the last own record in the store
      */
@@ -56,13 +56,13 @@ final class CountLaneSender {
         }
     }
 
-    /** Whether all that a peer lacks goes out at once anyway. */
+    /** Whether all missing records fit into one message. The count lane would then gain nothing. */
     private boolean fitsOneMessage(long after, long end) {
         List<StoredRecord> first = store.records(self, after, Math.min(settings.windowBytes(), settings.pullBytes()));
         return !first.isEmpty() && first.get(first.size() - 1).seq() >= end;
     }
 
-    /** A peer has said something. */
+    /** A peer has sent a report or an acknowledgement. */
     void heard(PeerState peer) {
         if (peer.lane != null) {
             peer.lane.heard();
@@ -71,9 +71,9 @@ final class CountLaneSender {
     }
 
     /**
-     * Goes on with what has to go ahead of all records.
+     * Continues the pass, and sends the columns that go ahead of all records.
      *
-     * @return whether records may go now
+     * @return whether records may be sent now
      */
     boolean goAhead(StepState step, PeerState peer, LogPosition end) {
         Backlog backlog = peer.lane;
@@ -104,7 +104,7 @@ final class CountLaneSender {
         List<StoredRecord> piece =
                 store.records(self, backlog.passed(), settings.lane().pieceBytes());
         if (piece.isEmpty()) {
-            // Trimmed: what those records said only a snapshot says, but the lane can say what came after them.
+            // These records are trimmed, so the peer gets their columns by snapshot. Continue with the later records.
             long first = store.logExtent(self).firstSeq();
             backlog.passed(first > backlog.passed() + 1 ? first - 1 : backlog.passTo());
             return;
@@ -114,10 +114,10 @@ final class CountLaneSender {
     }
 
     /**
-     * After records have gone as far as they may: remembers what the step has moved, if the peer is behind, and says what
-     * is due.
+     * Runs after the push of records. If the peer is still behind, remembers the subjects that this step changed, and
+     * sends columns if they are due.
      *
-     * @param at where the peer's records of this step begin among what is sent; the lane goes before them
+     * @param at the index of the peer's first records in the step's messages; the columns are inserted before them
      */
     void follow(StepState step, PeerState peer, LogPosition end, int at) {
         Backlog backlog = peer.lane;
@@ -141,43 +141,44 @@ final class CountLaneSender {
     }
 
     /**
-     * What the count lane has to say to one peer that is behind: the subjects whose own column moved since the peer was told,
-     * each once, the longest waiting first. What the columns are is looked up when they are said.
+     * The subjects whose own column has changed since it was last sent to one peer. Each subject waits once, oldest
+     * first. Its column is read when it is sent.
      *
-     * <p>At most {@link CountLaneSettings#subjectsMax} wait; what finds no room is left out, and its count comes with the records.
+     * <p>At most {@link CountLaneSettings#subjectsMax} subjects wait. The counts of further subjects arrive with the
+     * records.
      */
     static final class Backlog {
         private final CountLaneSettings settings;
         private final Set<Subject> waiting = new LinkedHashSet<>();
 
-        /** Those that were said and not acknowledged, in the order of the ends of the own log that were said with them. */
+        /** Subjects that are sent but not acknowledged, each with the end of the own log at that time; oldest first. */
         private final Map<Subject, Long> said = new LinkedHashMap<>();
 
-        /** What own records after this one have moved waits, was said, or is acknowledged, as far as there was room. */
+        /** The backlog covers the changes of all own records after this one, as far as it had room. */
         private long rememberedFrom;
 
-        /** The last record that the pass has looked at, and the last that it has to look at. */
+        /** The last record that the pass has read. It ends at {@link #passTo}. */
         private long passed;
 
         private long passTo;
 
-        /** How many of those that wait go ahead of all records, as the pass has found them. */
+        /** How many of the waiting subjects must be sent before any record. */
         private int front;
 
         private long dueAt = Long.MIN_VALUE;
         private boolean heard = true;
 
         /**
-         * Nothing waits.
+         * Creates an empty backlog.
          *
-         * @param end the number of the last own record, from which on what moves is told
+         * @param end the number of the last own record; the caller adds all later changes
          */
         Backlog(CountLaneSettings settings, long end) {
             this.settings = settings;
             rememberedFrom = end;
         }
 
-        /** A link is gone, and with it perhaps all that was on its way: what was said has to be said again. */
+        /** The link is down. Messages in flight may be lost, so their subjects wait again. */
         void down() {
             said.keySet().forEach(this::add);
             said.clear();
@@ -193,7 +194,7 @@ final class CountLaneSender {
             }
         }
 
-        /** A link stands: begins a pass over the records that the peer does not have and that are not remembered. */
+        /** Begins a pass over the records that the peer lacks and the backlog does not cover. */
         void beginPass(long after) {
             heard = true;
             dueAt = Long.MIN_VALUE;
@@ -213,7 +214,7 @@ final class CountLaneSender {
             return passTo;
         }
 
-        /** The pass has looked at all up to a record. When it is over, or there is no more room, what it found goes out. */
+        /** The pass has read up to this record. It ends early if the backlog is full. */
         void passed(long seq) {
             passed = waiting.size() < settings.subjectsMax() ? seq : passTo;
             if (!isPassing()) {
@@ -221,7 +222,7 @@ final class CountLaneSender {
             }
         }
 
-        /** Whether records have to wait, so that the lane goes ahead of them. */
+        /** Whether records must wait for the count lane. */
         boolean holdsRecords() {
             return isPassing() || front > 0;
         }
@@ -233,7 +234,7 @@ final class CountLaneSender {
             }
         }
 
-        /** The records say it all; the own log ends here. */
+        /** Empties the backlog, because the peer needs no columns for the records up to {@code end}. */
         void clear(long end) {
             waiting.clear();
             said.clear();
@@ -243,25 +244,25 @@ final class CountLaneSender {
             front = 0;
         }
 
-        /** The peer has said something, so it is there and what it was told has not piled up before it. */
+        /** The peer is alive, so the next message will not pile up behind unread ones. */
         void heard() {
             heard = true;
         }
 
-        /** Whether there is something that has to be said ahead of all records. */
+        /** Whether the pass is over and columns must be sent before any record. */
         boolean isFrontDue() {
             return front > 0 && !isPassing();
         }
 
-        /** Whether there is something to be said in passing: not too often, and not to somebody who does not answer. */
+        /** Whether to send columns between records: only after a pause, and only to a peer that answers. */
         boolean isDue(long ticks) {
             return !holdsRecords() && !waiting.isEmpty() && heard && ticks >= dueAt;
         }
 
         /**
-         * Takes what one frame may say.
+         * Takes the subjects for one message.
          *
-         * @param end where the own log is that the frame speaks of
+         * @param end the end of the own log that the message names
          */
         List<Subject> take(long ticks, long end) {
             List<Subject> taken = new ArrayList<>();

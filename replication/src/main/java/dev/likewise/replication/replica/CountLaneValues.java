@@ -15,19 +15,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The receiving half of the count lane: other replicas' columns ahead of their records, kept beside the columns until V
- * reaches the record that they belong to.
+ * The receiving half of the count lane. It keeps columns of other replicas that arrived ahead of their records, until
+ * these records are applied.
  *
- * <p>Invariant: they are shown in counts, and that is all. They are not stored, relayed or put into a snapshot, and V does
- * not move by them: what a replica has said and then lost with its disk must not outlive it here.
+ * <p>Invariant: the values are only shown in counts. They are never stored, relayed or put into a snapshot, and they do
+ * not move the applied vector. If the origin loses its disk before it sends the records, the values must disappear.
  */
 final class CountLaneValues {
-    /** How long an origin's own report may be older than its lane: as long as either may wait on its way. */
+    /** A report that was made before a message of the count lane can arrive up to this much later. */
     static final long CONFIRM_MILLIS = 3_000;
 
     private record Value(long seq, PnCounter column) {}
 
-    /** What one origin has said; the values stand in the order of their numbers, which only rise. */
+    /** The values of one origin, in the order of their record numbers. */
     private static final class Origin {
         private final Map<Subject, Value> values = new LinkedHashMap<>();
         private LogPosition newest = LogPosition.START;
@@ -49,10 +49,10 @@ final class CountLaneValues {
     }
 
     /**
-     * Keeps what an origin says of its own columns.
+     * Keeps the columns that an origin has sent.
      *
-     * @param end where its log is that has these columns
-     * @param applied the number of its last record that is applied here
+     * @param end the position at which the origin's log reaches these columns
+     * @param applied the number of the origin's last record that is applied here
      */
     void take(StepState step, ReplicaId origin, LogPosition end, Map<Subject, PnCounter> columns, long applied) {
         Origin known = origins.computeIfAbsent(origin, added -> new Origin());
@@ -71,7 +71,7 @@ final class CountLaneValues {
         });
     }
 
-    /** Where logs ended when their origins' lanes spoke last, as far as that is not applied. */
+    /** The log position in each origin's last message, if it is beyond the applied vector. */
     VersionVector beyond(VersionVector applied) {
         VersionVector ends = VersionVector.EMPTY;
         for (Map.Entry<ReplicaId, Origin> origin : origins.entrySet()) {
@@ -83,7 +83,7 @@ final class CountLaneValues {
         return ends;
     }
 
-    /** Drops what the columns have reached by now. */
+    /** Drops the values whose records are applied. */
     void settle(StepState step) {
         origins.forEach((origin, known) -> {
             Iterator<Map.Entry<Subject, Value>> eldest = known.values.entrySet().iterator();
@@ -99,8 +99,8 @@ final class CountLaneValues {
     }
 
     /**
-     * An origin says itself where its log ends. If that is before what its lane has said, and not just because the report
-     * is older, then the log that had these columns is lost, and they are dropped.
+     * An origin reports the end of its log. If the end is before the values, and the report cannot just be late, the
+     * origin has lost their records. The values are then dropped.
      */
     void confirm(StepState step, ReplicaId origin, long end) {
         Origin known = origins.get(origin);
@@ -122,7 +122,7 @@ final class CountLaneValues {
         });
     }
 
-    /** An origin is retired: what it has said of itself counts no more. */
+    /** Drops the values of a retired origin. */
     void forget(StepState step, ReplicaId origin) {
         Origin known = origins.remove(origin);
         if (known != null) {
@@ -134,7 +134,7 @@ final class CountLaneValues {
         step.ahead.put(subject, over(subject, PnVector.EMPTY));
     }
 
-    /** The columns of a subject with what is ahead of them: component-wise the larger. */
+    /** The columns to show: the component-wise maximum of the stored columns and the values of the count lane. */
     PnVector over(Subject subject, PnVector columns) {
         PnVector shown = columns;
         for (Map.Entry<ReplicaId, Origin> origin : origins.entrySet()) {

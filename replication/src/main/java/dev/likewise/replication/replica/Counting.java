@@ -11,11 +11,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Replaces registers and moves columns, always both together: the rule of {@code docs/counting.md}. All writes of registers come
- * through {@link #replace}: local taps, records, snapshots and repairs.
+ * Replaces registers and moves columns, always both together: the rule of {@code docs/counting.md}. All writes of
+ * registers come through {@link #replace}: local taps, records, snapshots and repairs.
  *
- * <p>Invariant: the net of the own column is the sum of the own credits over the subject's registers. The same holds for the
- * column of each retired replica, once it is derived. An audit checks this invariant, and {@link #repair} restores it.
+ * <p>Invariant: the net of the own column is the sum of the own credits over the subject's registers. The same holds
+ * for the column of each retired replica, once it is derived. An audit checks this invariant, and {@link #repair}
+ * restores it.
  */
 final class Counting {
     private static final int REPAIRS_MAX = 10_000;
@@ -56,10 +57,10 @@ final class Counting {
     }
 
     /**
-     * Merges a register of another replica into the register of a loaded key. If the own column moves, the own log says so.
+     * Merges another replica's register into a loaded key. If the own column changes, logs a correction.
      *
-     * @param seq the number of the record that carried it, in the log of its writer
-     * @return whether it has replaced the one held
+     * @param seq the number of the record that carried the register, in the log of its writer
+     * @return whether the register has replaced the local one
      */
     boolean merge(StepState step, RegisterKey key, Register heard, long seq) {
         if (!rules.replaces(heard, step.register(key).register())) {
@@ -74,8 +75,8 @@ final class Counting {
     }
 
     /**
-     * Merges a register from a peer's snapshot or digest. The record that carried it is unknown, so a tombstone gets the last
-     * record that the peer has applied of the writer's log.
+     * Merges a register from a peer's snapshot or digest. The record that carried it is unknown, so a tombstone gets
+     * the last record that the peer has applied of the writer's log.
      *
      * @param applied the peer's applied vector
      */
@@ -87,8 +88,9 @@ final class Counting {
     /**
      * Moves the own column by what an audit found missing. There is no event, because the credits have not changed.
      *
-     * <p>The difference may be old: each step moves column and credits by the same amount, so only a repair changes it. A
-     * difference that was measured before the subject's last repair is ignored, because two audits may find the same one.
+     * <p>The difference may be old: each step moves column and credits by the same amount, so only a repair changes it.
+     * A difference that was measured before the subject's last repair is ignored, because two audits may find the same
+     * one.
      */
     void repair(StepState step, Input.Repair repair) {
         Subject subject = repair.subject();

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the digest of all registers at one moment, some rows a step. Each register belongs to a bucket. The hash of a bucket is
- * SHA-256 over its keys and registers in the order of the keys, so that any difference changes it, and two differences cannot
- * cancel out.
+ * Computes the digest of all registers at one moment, some rows a step. Each register belongs to a bucket. The hash of
+ * a bucket is SHA-256 over its keys and registers in the order of the keys, so that any difference changes it, and two
+ * differences cannot cancel out.
  */
 final class DigestScan {
     /** The number of buckets. */
@@ -46,8 +46,8 @@ final class DigestScan {
     }
 
     /**
-     * The bucket of a key, from 0. Post and user both decide it, so that the users of one popular post are spread. All versions of
-     * all peers must agree, so this never changes.
+     * The bucket of a key, from 0. Post and user both decide it, so that the users of one popular post are spread. All
+     * versions of all peers must agree, so this never changes.
      */
     static int bucketOf(RegisterKey key) {
         long hash = SubjectHash.of(key.member()) + SubjectHash.of(key.subject().id());
@@ -82,9 +82,9 @@ final class DigestScan {
     }
 
     /**
-     * Checks that each column of one replica is the sum of that replica's credits. This must be so here when the applied vector
-     * and the registers equal those of the replica itself. A lost branch of its log may have left a wrong column, although all
-     * registers of that branch are replaced.
+     * Checks that each column of one replica is the sum of that replica's credits. This must be so here when the
+     * applied vector and the registers equal those of the replica itself. A lost branch of its log may have left a
+     * wrong column, although all registers of that branch are replaced.
      */
     static final class ColumnCheck {
         private final ShardMoment moment;

@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Decides when to compare this shard with a peer's, and with which peer. Where the applied vectors are equal, the registers must
- * be equal too; else one of the two disks has lost or changed data. There is one {@link Comparison} at a time. A peer that asks
- * meanwhile gets "not now" and soon asks another one. No tombstone is purged during a comparison: it would look like a missing
+ * Decides when to compare this shard with a peer, and with which peer. Equal applied vectors must mean equal registers;
+ * otherwise a disk has lost or changed data. One {@link Comparison} runs at a time. A peer that asks meanwhile gets
+ * "not now" and soon tries again. No tombstone is purged during a comparison, because it would look like a lost
  * register.
  *
- * <p>A snapshot may leave registers of a lost log branch behind, see {@link ForkDetector#leap}. Then this shard is compared with
- * all members, one after the other, as soon as the vectors are equal, and with the log's origin also by its columns. If all are
- * equal, there was no such branch. If one differs, the log has forked: it is unlikely that a disk lost data at the same time, and
- * if it did, the origin only starts over for nothing.
+ * <p>A snapshot can hide a branch of a forked log, see {@link ForkDetector#leap}. The shard then compares itself with
+ * each member as soon as their vectors are equal. With the log's origin it also checks the columns. If all are equal,
+ * there was no branch. A difference counts as a fork. A faulty disk could also be the cause, but then the only harm is
+ * that the origin starts over.
  */
 final class Digests {
     private static final Message NOT_NOW = new Message.Digest(VersionVector.EMPTY, List.of());
@@ -106,12 +106,12 @@ final class Digests {
         return all;
     }
 
-    /** A snapshot is merged, so earlier results count no more. */
+    /** A snapshot is merged, so earlier results are no longer valid. */
     void merged() {
         same.clear();
     }
 
-    /** The next connected peer whose last report has the same applied vector; peers take turns. */
+    /** The next connected peer, round robin, whose last report has the same applied vector. */
     private Optional<ReplicaId> partner(StepState step, Set<ReplicaId> without) {
         VersionVector applied = step.state.applied();
         List<ReplicaId> fit = peers.connected().stream()
@@ -174,8 +174,9 @@ final class Digests {
     }
 
     /**
-     * Whether to drop an unanswered question for that of another peer. Peers that ask each other in a ring would otherwise refuse
-     * each other for ever. A coin decides, because by order of ids the smallest one would always lose.
+     * Whether to drop the own unanswered request and accept that of another peer. Otherwise peers that ask each other
+     * in a ring would refuse each other for ever. The choice is pseudo-random, because a fixed order would starve one
+     * peer.
      */
     private boolean givesWay(ReplicaId from, Message.Digest digest, long ticks) {
         return isBusy()

@@ -9,16 +9,18 @@ import dev.likewise.replication.wire.SnapshotHeads;
 import java.util.Set;
 
 /**
- * Logs of others that have forked: a peer has, at one place of one log, another record than is here. Its origin has written
- * two, on a disk that was rolled back or copied, and is retired. No record can bring together what two shards have of such
- * a log, so each takes the other's snapshot, which is merged by the rule for registers; when both have the same tips, both
- * have all branches that either had, and V names the last of these tips. Until all members say the same, nothing is purged.
+ * Detects and heals forks in the logs of other replicas. A log has forked if two shards have different records with the
+ * same number. The origin's disk was then rolled back or copied, and the node retires that origin.
  *
- * <p>Positions in reports are evidence. A record that does not extend the chain may be a garbled one; it is taken for
- * evidence only where that does no harm, as its origin is retired already.
+ * <p>Records cannot join two branches. So each shard merges the other's snapshot, and remembers the end (the tip) of
+ * each branch that it contains. Shards with the same tips have the same data, and their applied vectors name the
+ * highest tip. Nothing is purged until all members report the same tips.
+ *
+ * <p>Positions in reports prove a fork. A record that breaks the chain may just be damaged. It counts as a fork only if
+ * its origin is already retired, because a mistake then does no harm.
  */
 final class ForkDetector {
-    /** Places that are remembered of one log at the most; of more, the oldest are forgotten. */
+    /** The most unproven positions for one log. Beyond that, the oldest are forgotten. */
     private static final int UNPROVEN_MAX = 8;
 
     private final ReplicaId self;
@@ -27,7 +29,7 @@ final class ForkDetector {
     private ForkTips tips;
     private ForkTips unproven;
 
-    /** @param state as the store has it */
+    /** @param state the state in the store */
     ForkDetector(ReplicaId self, Rules rules, ShardReader store, ShardState state) {
         this.self = self;
         this.rules = rules;
@@ -36,12 +38,12 @@ final class ForkDetector {
         this.unproven = state.unproven();
     }
 
-    /** To be written with each commit. */
+    /** The tips of forked logs. Each commit stores them. */
     ForkTips tips() {
         return tips;
     }
 
-    /** To be written with each commit. */
+    /** The positions that may be on a branch, see {@link #leap}. Each commit stores them. */
     ForkTips unproven() {
         return unproven;
     }
@@ -51,9 +53,9 @@ final class ForkDetector {
     }
 
     /**
-     * Holds what a peer has of others' logs against what is here.
+     * Compares a peer's positions with the local copies of other replicas' logs.
      *
-     * @return whether it has a branch that is not here
+     * @return whether the peer has a branch that this shard lacks
      */
     boolean judge(StepState step, ReplicaId peer, PeerView view) {
         boolean lacks = false;
@@ -69,7 +71,7 @@ final class ForkDetector {
         LogPosition ours = step.applied.of(origin);
         LogPosition theirs = view.applied().of(origin);
         if (ours.seq() == 0 || theirs.seq() == 0) {
-            // Nothing of it is here, or there: what comes, comes as a snapshot or record by record.
+            // One side has nothing of this log, so there is no conflict. Records or a snapshot will bring it.
             return false;
         }
         if (!isForked(origin)) {
@@ -80,17 +82,14 @@ final class ForkDetector {
             step.forked = true;
         }
         if (!step.members.isRetired(origin)) {
-            String detail = "it has " + theirs + " of that log, here is " + ours;
+            String detail = "it has " + theirs + " of that log, this shard has " + ours;
             step.fault(Outcome.Fault.Kind.FORKED, peer, origin, detail);
         }
         Set<LogPosition> branches = view.forks().isForked(origin) ? view.forks().of(origin) : Set.of(theirs);
         return !tips.of(origin).containsAll(branches);
     }
 
-    /**
-     * What is here of a retired replica's log may be another branch than a peer's: a record does not extend it. If it is
-     * none, a snapshot is taken for nothing.
-     */
+    /** Treats a retired replica's log as forked, without proof. A mistake costs only a needless snapshot. */
     void suspect(StepState step, ReplicaId origin) {
         if (!isForked(origin) && step.applied.seq(origin) > 0 && rules.suspectsForks()) {
             tips = tips.with(origin, step.applied.of(origin));
@@ -99,9 +98,9 @@ final class ForkDetector {
     }
 
     /**
-     * V is about to leave a log's place for the end of the log in a snapshot. Who has the longer log may have trimmed what
-     * would show that there is a branch here. As long as its origin lives that is remembered, and goes with snapshots, as
-     * only a log that has forked needs it, and whoever has written one ends up retired.
+     * A snapshot is about to move the applied vector forward in a log. The old position may be on a branch, and the
+     * records that would show this may be trimmed. So the position is remembered as unproven, and snapshots pass it on.
+     * It becomes a tip when the origin is retired, which happens to every origin of a forked log.
      */
     void leap(StepState step, ReplicaId origin) {
         LogPosition held = step.applied.of(origin);
@@ -116,38 +115,39 @@ final class ForkDetector {
         }
     }
 
-    /** Whether something is here that may be a branch of a log and that nobody knows for one. */
+    /** Whether any log has an unproven position. */
     boolean isUnproven() {
         return !unproven.origins().isEmpty();
     }
 
-    /** Whether that may be a branch of this replica's log. */
+    /** Whether this origin's log has an unproven position. */
     boolean isUnproven(ReplicaId origin) {
         return unproven.isForked(origin);
     }
 
-    /** All members have what is here, so nothing of it is only on a branch. */
+    /** All members have the same registers as this shard, so no branch is hidden here. */
     void proven(StepState step) {
         unproven = ForkTips.NONE;
         step.forked = true;
     }
 
-    /** A peer with the same V has other registers. */
+    /** A peer with the same applied vector has other registers: reports all unproven logs as forked. */
     void differs(StepState step, ReplicaId peer) {
         unproven.origins().forEach(origin -> isBranch(step, peer, origin, "registers differ"));
     }
 
-    /** A peer with the same V and registers has counted something else than is here. */
+    /** A peer has the same applied vector and registers, but its columns here do not match: its log has forked. */
     void miscounts(StepState step, ReplicaId peer) {
-        isBranch(step, peer, peer, "its columns are not here");
+        isBranch(step, peer, peer, "its columns differ from its credits");
     }
 
     private void isBranch(StepState step, ReplicaId peer, ReplicaId origin, String why) {
-        String detail = "with the same V " + why + ", and V was lifted over " + unproven.of(origin) + " of that log";
+        String detail = "with the same applied vector " + why + ", and a snapshot skipped from " + unproven.of(origin)
+                + " of that log";
         step.fault(Outcome.Fault.Kind.FORKED, peer, origin, detail);
     }
 
-    /** Places in the logs of replicas that are retired by now are taken for ends of branches. */
+    /** Makes tips of the unproven positions of retired replicas. */
     void tick(StepState step) {
         for (ReplicaId origin : Set.copyOf(unproven.origins())) {
             if (step.members.isRetired(origin)) {
@@ -161,7 +161,7 @@ final class ForkDetector {
         }
     }
 
-    /** Whether at the end of the shorter log the longer one has something else; only where that is here. */
+    /** Whether the local log has another chain at the peer's position. False if that record is not here. */
     private boolean contradicts(ReplicaId origin, LogPosition ours, LogPosition theirs) {
         if (theirs.seq() >= ours.seq()) {
             return theirs.seq() == ours.seq() && rules.isFork(theirs.chain(), ours.chain());
@@ -171,10 +171,10 @@ final class ForkDetector {
                 .anyMatch(held -> rules.isFork(theirs.chain(), held.chain()));
     }
 
-    /** A snapshot is merged, with all branches that its source had: V names the last tip of them all. */
+    /** A snapshot is merged: takes its tips, and moves the applied vector to the highest tip of each forked log. */
     void merged(StepState step, SnapshotHeads.Head head) {
         for (ReplicaId origin : head.forks().origins()) {
-            // Only the source has heard of the fork, or suspects one; what is here is a branch then.
+            // Only the source knew of this fork, or suspected it. The local end of the log is a tip too.
             if (!isForked(origin) && step.applied.seq(origin) > 0) {
                 tips = tips.with(origin, step.applied.of(origin));
             }
@@ -198,7 +198,7 @@ final class ForkDetector {
         LogPosition held = step.applied.of(origin);
         LogPosition top = tips.top(origin);
         if (!origin.equals(self) && !held.equals(top)) {
-            // What is left of a log leads to another end than V names.
+            // The stored records lead to another tip than the applied vector will name, so they are erased.
             step.trims.merge(origin, held.seq(), Math::max);
             step.dropRecords(origin);
             step.advance(origin, top);

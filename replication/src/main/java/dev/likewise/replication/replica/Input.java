@@ -10,12 +10,12 @@ import dev.likewise.replication.store.MemberRow;
 import java.util.List;
 import java.util.Optional;
 
-/** What can happen to a shard. */
+/** An input for one step of a {@link Replica}. */
 public sealed interface Input {
     /** Calls the visitor's method for this kind, so that a forgotten kind does not compile. */
     void accept(Visitor visitor);
 
-    /** One method a kind. */
+    /** One method for each kind of input. */
     interface Visitor {
         void tap(Tap tap);
 
@@ -41,8 +41,8 @@ public sealed interface Input {
     }
 
     /**
-     * A user likes or unlikes. A driver extends this class with what it needs to answer the tap. The replica reads only what
-     * stands here, and hands the same object back in {@link Outcome.Reply}.
+     * A user likes or unlikes. A driver extends this class with the data that it needs to answer the tap. The replica
+     * reads only the fields of this class, and returns the same object in {@link Outcome.Reply}.
      */
     non-sealed class Tap implements Input {
         private final RegisterKey key;
@@ -70,8 +70,7 @@ public sealed interface Input {
             this(lost.key(), lost.present(), HybridTimestamp.ZERO, 0, Optional.of(lost.stamp()));
         }
 
-        private Tap(
-                RegisterKey key, boolean present, HybridTimestamp session, long ageMicros, Optional<Stamp> again) {
+        private Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros, Optional<Stamp> again) {
             this.key = key;
             this.present = present;
             this.session = session;
@@ -91,22 +90,24 @@ public sealed interface Input {
             return session;
         }
 
-        /** Age in the moment of the step; 0 for a tap that had none when it was read. */
+        /** The tap's age at the time of the step; 0 if it arrived without an age. */
         public final long ageMicros() {
             return ageMicros > 0 ? ageMicros + waitedMicros : 0;
         }
 
-        /** How long a tap without an age has waited for the step. Another replica's newer tap supersedes it then. */
+        /** How long a tap without an age has waited for the step. A remote tap during this time supersedes it. */
         public final long waitedMicros() {
             return ageMicros > 0 ? 0 : waitedMicros;
         }
 
-        /** Original stamp of a recovered tap. Session, age and wait do not count then. */
+        /** The original stamp of a recovered tap. If present, the replica ignores session, age and waiting time. */
         public final Optional<Stamp> again() {
             return again;
         }
 
-        /** Notes how long the tap has waited in the driver. The driver calls this before the step, on the same thread. */
+        /**
+         * Notes how long the tap has waited in the driver. The driver calls this before the step, on the same thread.
+         */
         public final void setWaited(long micros) {
             waitedMicros = micros;
         }
@@ -125,7 +126,7 @@ public sealed interface Input {
         }
     }
 
-    /** All that a peer has said of this shard so far, deltas already put together. */
+    /** A peer's report of this shard. The view is complete, not a difference. */
     record Report(ReplicaId from, PeerView view) implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -133,7 +134,7 @@ public sealed interface Input {
         }
     }
 
-    /** A link to a peer stands, after its members were taken. Comes again for a link that took another's place. */
+    /** A link is up, and the peer's member table is already merged. A link that replaces another also causes this. */
     record PeerUp(ReplicaId peer, PeerView view) implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -141,7 +142,7 @@ public sealed interface Input {
         }
     }
 
-    /** The link to a peer is gone; whatever was on it may be lost. */
+    /** The link to a peer is down. Messages in flight may be lost. */
     record PeerDown(ReplicaId peer) implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -149,7 +150,7 @@ public sealed interface Input {
         }
     }
 
-    /** The member table, durable already. */
+    /** A new member table, which is already durable. */
     record Members(MemberTable table) implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -157,7 +158,7 @@ public sealed interface Input {
         }
     }
 
-    /** Time passes. At least once a second. */
+    /** Time has passed. The driver sends this at least once a second. */
     record Tick() implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -166,8 +167,8 @@ public sealed interface Input {
     }
 
     /**
-     * Leave to do a piece of what takes long, as {@link Outcome#unfinished} has asked for. Whoever drives many shards gives
-     * it to one after the other, so that a tap waits for one piece at most.
+     * Allows one piece of long work, see {@link Outcome#unfinished}. The driver gives it to one shard at a time, so a
+     * tap waits for at most one piece.
      */
     record Proceed() implements Input {
         @Override
@@ -176,7 +177,7 @@ public sealed interface Input {
         }
     }
 
-    /** Each configured peer has been met since this node started: now tombstones may be purged. */
+    /** This node has met all its configured peers, so the shard may purge tombstones. */
     record AllMet() implements Input {
         @Override
         public void accept(Visitor visitor) {
@@ -185,11 +186,11 @@ public sealed interface Input {
     }
 
     /**
-     * An audit found that the own column of a subject is less than the own credits.
+     * An audit found that the own column of a subject differs from the own credits.
      *
-     * @param subject whose column
-     * @param missing the sum of the own credits over the subject's registers, less the net of the own column
-     * @param measuredAt the end of the own log in the moment in which both were read
+     * @param subject the subject of the column
+     * @param missing the sum of the own credits minus the net of the own column; may be negative
+     * @param measuredAt the number of the last own record when the audit read both
      */
     record Repair(Subject subject, long missing, long measuredAt) implements Input {
         @Override
@@ -198,7 +199,7 @@ public sealed interface Input {
         }
     }
 
-    /** An audit doubts these rows of members' lists: each is to be there or not as the registers say. */
+    /** An audit suspects these rows of members' lists. The step writes or erases each row to match its register. */
     record DeriveRows(List<MemberRow> rows) implements Input {
         @Override
         public void accept(Visitor visitor) {

@@ -17,8 +17,8 @@ import java.util.Map;
 /**
  * Takes local taps: chooses a stamp above everything that the user can have seen, and writes the register.
  *
- * <p>Invariants: the stamps of local taps rise for each key. No stamp is at or below the purge horizon: there another replica
- * may still have an unlike that is purged here.
+ * <p>Invariants: the stamps of local taps rise for each key. No stamp is at or below the purge horizon, because another
+ * replica may still have a newer unlike that is purged here.
  */
 final class LocalTaps {
     // 2020-01-01 and 2100-01-01, UTC. A wall clock outside of this range is wrong.
@@ -34,8 +34,7 @@ final class LocalTaps {
     private final OwnLog log;
 
     /**
-     * When the last taps with a stamp in the future really happened, in ticks; the oldest first. A clock was ahead, so their
-     * stamps do not say it.
+     * The real times, in ticks, of recent taps whose stamps are in the future because a clock was ahead. Oldest first.
      */
     private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
 
@@ -66,7 +65,7 @@ final class LocalTaps {
             }
             register = CountingRule.tap(old, tap.present(), stamp);
             if (register.credits().size() > RecordBuilder.CREDITS_MAX) {
-                throw new ArithmeticException("credits of more replicas than an edge may carry");
+                throw new ArithmeticException("credits of more replicas than a register may carry");
             }
         } catch (ArithmeticException outOfRange) {
             return result(step, tap, Kind.CLOCK_REFUSED, old, old);
@@ -107,16 +106,17 @@ final class LocalTaps {
                 && tap.session().compareTo(old.stamp().time()) <= 0) {
             return isAfterFutureTap(tap, time) ? new Stamp(above, self) : Stamp.NEVER;
         }
-        // While this clock is ahead it stands still, so the age counts from the limit.
+        // A hybrid clock that is ahead of the wall clock hardly advances, so the age counts from at most the limit.
         HybridTimestamp tapped = HybridTimestamp.min(now, limit).minusMicros(tap.ageMicros());
-        // The session stands for a tap that may not have arrived here, see ADR 0011.
+        // The session may know a newer tap that has not arrived here, see ADR 0011.
         boolean afterSession = session.equals(HybridTimestamp.ZERO) || tapped.compareTo(session) > 0;
         return afterSession ? new Stamp(HybridTimestamp.max(tapped, floor), self) : Stamp.NEVER;
     }
 
     /**
-     * Whether the user has tapped in another region while this tap waited in this node. Taps of this replica keep their order,
-     * and the user has seen all that the session knows: neither overtakes.
+     * Whether the user tapped in another region while this tap waited in this node. A tap of this replica cannot
+     * overtake, because local taps keep their order. A tap in the session cannot either, because the user made it
+     * earlier.
      */
     private boolean isOvertaken(Input.Tap tap, HybridTimestamp arrived, Register old, HybridTimestamp limit) {
         HybridTimestamp last = old.stamp().time();
@@ -127,7 +127,7 @@ final class LocalTaps {
                 && tap.session().compareTo(last) < 0;
     }
 
-    /** Whether a late tap happened after the tap that left a stamp in the future. A forgotten tap is old enough: yes. */
+    /** Whether a late tap happened after the tap whose stamp is in the future. True if that tap is forgotten. */
     private boolean isAfterFutureTap(Input.Tap tap, Now now) {
         Long last = futureTaps.get(tap.key());
         return last == null || tappedAt(tap, now) > last;
@@ -147,7 +147,10 @@ final class LocalTaps {
         }
     }
 
-    /** Stamp for a recovered tap: its original time, raised above the purge horizon. A newer register supersedes the tap. */
+    /**
+     * Stamp for a recovered tap: its original time, raised above the purge horizon. A newer register supersedes the
+     * tap.
+     */
     private Stamp recoveredStamp(Stamp original, Register old, HybridTimestamp floor) {
         if (!rules.mayTakeAgain(original, old.stamp())) {
             return original;

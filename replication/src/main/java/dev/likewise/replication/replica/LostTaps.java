@@ -6,10 +6,10 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardMoment;
-import dev.likewise.replication.store.ShardReader.LogExtent;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.LogExtent;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
@@ -23,16 +23,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What only a disk had that a node has set aside, in one shard: of each log in it, of any origin, the records beyond the
- * vector that the node's new disk was seeded with, or off the chain of that; of their taps those that still stood. A record
- * of the old replica's own log that has forked counts unless all members were seen to have it.
+ * Finds the taps of one shard that only the old store has, after a node has started over.
  *
- * <p>Where such records are trimmed, the registers that their origin wrote are looked at in their place: what is above H is
- * judged as well without them, as whatever came after it stands or was purged, and then H is above it. So are the registers
- * of others whose logs end further on the new disk: what is here of them may be a branch, and the new disk, seeded by a
- * snapshot, has no record to tell.
+ * <p>It reads the records, of any origin, that the new store lacks: those after its applied vector, and those on
+ * another branch. It returns the taps that no later tap replaced in the old store. If the old replica's own log has
+ * forked, it reads all records after the last one that all members had.
  *
- * <p>Not safe for threads. Reads the store that it is given and changes nothing.
+ * <p>In two cases it compares an origin's registers, not its records:
+ *
+ * <ul>
+ *   <li>The records are trimmed. For a stamp above the horizon the registers are enough: a later tap still has its
+ *       register, because purging it would have raised the horizon.
+ *   <li>Another replica's log is longer in the new store. The old store may have a branch of it, and the new store came
+ *       from a snapshot and has no record to compare.
+ * </ul>
+ *
+ * <p>Not thread-safe. It only reads the two stores.
  */
 public final class LostTaps {
     /** How much of a log is read at once. */
@@ -42,19 +48,18 @@ public final class LostTaps {
     private static final int PIECE_ROWS = 1_000;
 
     /**
-     * A tap that only the old disk had.
+     * A tap that only the old store has.
      *
-     * @param stamp as it had it there
+     * @param stamp its original stamp
      */
     public record Tap(RegisterKey key, boolean present, Stamp stamp) {}
 
     /**
-     * Records that would have to be looked at and are not there any more, so that nobody knows whether something below H
-     * was lost with them; or, of another's log that has forked, taps too old to say whether they came before an unlike that
-     * is forgotten.
+     * Records that may hold lost taps at or below the horizon, which are not recovered. Either the records are trimmed,
+     * or they are on another replica's branch and a purged unlike may have followed their taps.
      *
      * @param first the number of the first record
-     * @param last the number of the last one
+     * @param last the number of the last record
      */
     public record Unjudged(ReplicaId origin, long first, long last) {}
 
@@ -66,16 +71,16 @@ public final class LostTaps {
     private final Deque<Log> logs = new ArrayDeque<>();
     private final List<Unjudged> unjudged = new ArrayList<>();
 
-    /** Those whose registers are looked at, as their records cannot be. */
+    /** The origins whose registers are compared, because their records cannot be. */
     private final Set<ReplicaId> byRegister = new HashSet<>();
 
     private Optional<RegisterKey> lastRegister = Optional.empty();
 
     /**
-     * @param old the shard on the disk that is set aside
-     * @param replica whose disk that was
-     * @param fresh the same shard on the new disk
-     * @param seeded its state, when it was seeded
+     * @param old the shard in the store that was set aside
+     * @param replica the owner of that store
+     * @param fresh the same shard in the new store
+     * @param seeded the state of the new shard after its first snapshot
      */
     public LostTaps(ShardReader old, ReplicaId replica, ShardReader fresh, ShardState seeded) {
         this.old = old;
@@ -88,7 +93,7 @@ public final class LostTaps {
         });
     }
 
-    /** @param floor up to where all members were seen to have the log */
+    /** @param floor the last record that all members were seen to have */
     private void log(ReplicaId origin, LogPosition end, long floor, boolean own) {
         LogPosition known = seeded.applied().of(origin);
         boolean beyond = known.seq() > end.seq();
@@ -112,7 +117,7 @@ public final class LostTaps {
         logs.add(new Log(origin, Math.max(after, first - 1), end.seq(), forked && !own));
     }
 
-    /** Whether this log has something else where the other one ends; where that is trimmed, nobody can tell. */
+    /** Whether the old log has another chain at the new store's position. False if that record is trimmed. */
     private boolean isForked(ReplicaId origin, LogPosition end, LogPosition known) {
         if (known.seq() == end.seq()) {
             return known.chain() != end.chain();
@@ -124,8 +129,7 @@ public final class LostTaps {
     }
 
     /**
-     * Some more of the taps, in the order of their records, then those that are known by their registers only. Blocks for
-     * reading.
+     * Reads the next taps: first from the records, in their order, then from the registers. Blocks on the disk.
      *
      * @return empty at the end
      */
@@ -146,7 +150,7 @@ public final class LostTaps {
         return Optional.of(taps);
     }
 
-    /** What the next of the registers say that were written by those whose records cannot be looked at. */
+    /** Reads the next registers. Returns the taps of {@link #byRegister} that are newer than the new store's. */
     private List<Tap> registers() {
         List<KeyedRegister> read;
         try (ShardMoment moment = old.moment()) {
@@ -173,7 +177,10 @@ public final class LostTaps {
         return taps;
     }
 
-    /** Below H nobody knows whether an unlike came after it. A bare tombstone there was purged, as a rule. */
+    /**
+     * Recovers only registers above the horizon. An older like may have lost to a purged unlike, so it is reported. An
+     * older tombstone is usually just purged in the new store.
+     */
     private Optional<Tap> judge(RegisterKey key, Register register) {
         Stamp stamp = register.stamp();
         if (!isForgotten(stamp.time())) {
@@ -217,7 +224,7 @@ public final class LostTaps {
         return time.compareTo(seeded.horizon()) <= 0;
     }
 
-    /** What could not be judged so far. */
+    /** The unjudged records found so far. */
     public List<Unjudged> unjudged() {
         return List.copyOf(unjudged);
     }

@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
 
-/**
- * What one shard says to the same shard on another node. Messages come without order, and may be lost or come twice.
- */
+/** A message between the replicas of one shard, in both directions. Messages may be lost, repeated or reordered. */
 public sealed interface Message {
     /** Calls the visitor's method for this kind. */
     <R> R accept(Visitor<R> visitor);
 
-    /** One method a kind. */
+    /** One method for each kind of message. Java 17 has no switch that checks all cases of a sealed type. */
     interface Visitor<R> {
         R records(Records records);
 
@@ -42,13 +40,13 @@ public sealed interface Message {
     }
 
     /**
-     * Consecutive records of one origin: the sender's own, or another's that it relays.
+     * Consecutive records of one origin: the sender's own, or relayed ones.
      *
-     * @param firstSeq the number of the first
-     * @param records each 8 bytes of chain and a record; never changed
+     * @param firstSeq the number of the first record
+     * @param records each is 8 bytes of chain and a record; the arrays must not be changed
      */
     record Records(ReplicaId origin, long firstSeq, List<byte[]> records) implements Message {
-        /** Records as they are kept, at least one. */
+        /** A message with these records, at least one. */
         public static Records of(List<StoredRecord> stored) {
             StoredRecord first = stored.get(0);
             return new Records(
@@ -57,7 +55,7 @@ public sealed interface Message {
                     stored.stream().map(StoredRecord::bytes).toList());
         }
 
-        /** The records as they are kept. */
+        /** The records with their origin and numbers. */
         public List<StoredRecord> stored() {
             return IntStream.range(0, records.size())
                     .mapToObj(i -> new StoredRecord(origin, firstSeq + i, records.get(i)))
@@ -70,7 +68,7 @@ public sealed interface Message {
         }
     }
 
-    /** What is durably applied here, of those origins that the peer has just sent records of. */
+    /** The sender's durable positions in the logs from which it has just received records. */
     record Ack(VersionVector applied) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -86,7 +84,7 @@ public sealed interface Message {
         }
     }
 
-    /** The log of an origin, as it is here, begins with this record only. */
+    /** The sender has trimmed an origin's log before this record. */
     record Trimmed(ReplicaId origin, long firstSeq) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -94,7 +92,7 @@ public sealed interface Message {
         }
     }
 
-    /** Asks for one chunk of a snapshot, which the first one begins. */
+    /** Asks for one chunk of a snapshot. A request for chunk 1 begins the snapshot. */
     record SnapshotPull(long id, int chunk) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -103,7 +101,7 @@ public sealed interface Message {
     }
 
     /** One chunk of a snapshot; the content is never changed. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record SnapshotPart(long id, int chunk, boolean last, byte[] content) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -111,7 +109,7 @@ public sealed interface Message {
         }
     }
 
-    /** A snapshot is not served, or not any more. */
+    /** The sender does not serve this snapshot, or no longer does. */
     record SnapshotGone(long id) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -119,7 +117,7 @@ public sealed interface Message {
         }
     }
 
-    /** The newest own columns of some subjects, which the records up to {@code end} lead to. */
+    /** The sender's own columns of some subjects, as they are after its record {@code end}. */
     record CountLane(LogPosition end, NavigableMap<Subject, PnCounter> columns) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -127,7 +125,10 @@ public sealed interface Message {
         }
     }
 
-    /** What the registers are that a vector stands for: one hash a bucket; none to ask, an empty vector for "not now". */
+    /**
+     * One hash for each bucket of the registers at an applied vector. A digest without hashes asks for a comparison. A
+     * digest with an empty vector means "not now".
+     */
     record Digest(VersionVector applied, List<ByteString> buckets) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -136,7 +137,7 @@ public sealed interface Message {
     }
 
     /** Registers of a bucket in which two peers differ. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record DigestRows(int bucket, boolean wants, boolean last, byte[] content) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {

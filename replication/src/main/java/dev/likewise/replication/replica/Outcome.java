@@ -10,20 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What came of a step: one commit, and the effects that may happen only after it is durable, see {@link
- * dev.likewise.replication.store}.
+ * The result of a step: one commit, and effects that must wait until it is durable. See
+ * {@link dev.likewise.replication.store}.
  *
- * @param commit what to write; empty if nothing changed
- * @param replies answers to taps, in the order of the taps
- * @param sends messages to peers; may be lost, never blocked on
- * @param counts the columns of all subjects that changed, to be published
- * @param view what peers and operators may know of the shard from now on
- * @param recount whether what was published of the shard before is to be forgotten and read anew: a snapshot was merged
- * @param ahead for some subjects the columns that are shown beside those in {@code counts}, as the count lane brought them
- *     ahead of their records; empty where there are none any more
- * @param faults what a peer did wrong, for log and metrics
- * @param tally what happened in it that is counted, for metrics
- * @param unfinished whether there is more to do than fits in a step: step again soon, with a {@link Input.Proceed}
+ * @param commit the changes to write; empty if there are none
+ * @param replies the answers to the taps, in their order
+ * @param sends messages to peers; the driver may drop them and must not block on them
+ * @param counts the columns of the changed subjects, to publish
+ * @param recount whether all published counts of the shard must be read again, because a snapshot was merged
+ * @param ahead changed values of the count lane, to show with the columns; an empty vector removes a subject's values
+ * @param view the shard's new state, for peers and operators
+ * @param faults the problems that the step has found
+ * @param tally numbers for metrics
+ * @param unfinished whether long work remains; the driver should soon send an {@link Input.Proceed}
  */
 public record Outcome(
         Optional<Commit> commit,
@@ -38,17 +37,16 @@ public record Outcome(
         boolean unfinished) {
 
     /**
-     * How often in one step something happened that is only counted.
+     * The numbers of one step, for metrics.
      *
-     * @param corrections how often the own column was moved without a tap, as another's register replaced one that it had counted
-     * @param served how many snapshots were given to peers up to their last chunk; one whose end was lost and asked for again
-     *     counts again
-     * @param leftServing how many a peer stopped asking for
-     * @param merged how many snapshots of peers were merged up to their last chunk
-     * @param leftFetching how many were given up before they were all there
+     * @param corrections changes of the own column that remote registers caused
+     * @param served snapshots whose last chunk was sent; a repeated last chunk counts again
+     * @param leftServing snapshots that the peer stopped fetching
+     * @param merged snapshots that were completely merged
+     * @param leftFetching snapshots that this shard stopped fetching
      */
     public record Tally(int corrections, int served, int leftServing, int merged, int leftFetching) {
-        /** Nothing. */
+        /** All zeros. */
         public static final Tally NONE = new Tally(0, 0, 0, 0, 0);
     }
 
@@ -58,34 +56,31 @@ public record Outcome(
     /** A message to one peer, for the same shard there. */
     public record Send(ReplicaId to, Message message) {}
 
-    /** Something that a peer should not have done; it was refused and nothing was harmed. */
+    /** A problem with data from the peer {@code from}. It concerns the log or the data of {@code origin}. */
     public record Fault(Fault.Kind kind, ReplicaId from, ReplicaId origin, String detail) {
         /** What was wrong. */
         public enum Kind {
-            /** Records that do not extend the chain of those before. */
+            /** A record does not continue the chain of its log. */
             CHAIN_BROKEN,
             /** A record that cannot be read. */
             RECORD_UNREADABLE,
             /** A stamp too far in the future to follow. */
             CLOCK_AHEAD,
             /**
-             * A peer that knows more of this replica's log than this replica itself, or something else: an older disk was
-             * put back, or two nodes run on copies of one.
+             * A peer knows more or other records of this replica's log. An older disk was put back, or two nodes run on
+             * copies of one disk.
              */
             LOG_LOST,
-            /** A peer that has purged tombstones whose records have not come here: it does not know of this replica. */
+            /** A peer has purged tombstones that this replica never received, so it did not know this replica. */
             PURGED_BEYOND,
-            /**
-             * A peer that has other records in the place of those that are here, of a third replica's log: that one has
-             * written both, and is to be retired.
-             */
+            /** A peer has another branch of the origin's log. The origin wrote both, and must be retired. */
             FORKED,
             /** A chunk of a snapshot that cannot be read. */
             SNAPSHOT_UNREADABLE,
-            /** A peer whose registers differ although the same records led to them. */
+            /** A peer has applied the same records but has different registers. */
             DIGEST_DIFFERS;
 
-            /** Whether the replica that has heard it must not go on, as its own disk is in doubt. */
+            /** Whether this replica cannot trust its disk any more and must start over. */
             public boolean isDoubt() {
                 return this == LOG_LOST || this == PURGED_BEYOND;
             }
@@ -93,13 +88,12 @@ public record Outcome(
     }
 
     /**
-     * What became of a tap.
+     * The result of a tap.
      *
-     * @param kind see {@link Kind}
-     * @param register the register after it
-     * @param before the register before it
-     * @param columns the subject's columns in this shard right after it, as they are shown: with what the count lane has
-     *     brought ahead
+     * @param kind what the tap did
+     * @param register the register after the tap
+     * @param before the register before the tap
+     * @param columns the subject's columns in this shard right after the tap, with the values of the count lane
      */
     public record TapResult(TapResult.Kind kind, Register register, Register before, PnVector columns) {
         /** This result with other columns. */
@@ -107,17 +101,17 @@ public record Outcome(
             return new TapResult(kind, register, before, others);
         }
 
-        /** What a tap can come to. */
+        /** What a tap did. */
         public enum Kind {
-            /** It changed presence, as this register knew it. */
+            /** The tap changed the presence in the local register. */
             CHANGED,
-            /** Presence was so already; the stamp is newer. */
+            /** The presence was already as wanted. Only the stamp changed. */
             UNCHANGED,
-            /** It came late and something newer stands, here or as the session knows; nothing was written. */
+            /** The register or the session has a newer tap. Nothing was written. */
             SUPERSEDED,
             /**
-             * This node's clock cannot stamp it: outside 2020 to 2100, or at its end; nothing was written. Also where the
-             * register's credits are as many or as large as can be, which no honest use comes to.
+             * The wall clock is outside 2020 to 2100, or no timestamp is left. Nothing was written. This also covers a
+             * register whose credits are at their limit, which normal use never reaches.
              */
             CLOCK_REFUSED
         }

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The end of this replica's own log. It collects the changes of a step into a record, and begins another one when that is full.
- * Records have consecutive numbers, and each continues the chain of the one before.
+ * The end of this replica's own log. It collects the changes of a step into a record, and begins another one when that
+ * is full. Records have consecutive numbers, and each continues the chain of the one before.
  */
 final class OwnLog {
     private final ReplicaId self;

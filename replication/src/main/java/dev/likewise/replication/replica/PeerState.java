@@ -7,8 +7,8 @@ import dev.likewise.replication.store.StoredRecord;
 import java.util.ArrayDeque;
 
 /**
- * All that this shard knows of one peer: its last report, what it has acknowledged, and which own records are on their way
- * to it. The window bounds memory for a slow or dead peer. There is no send queue: the log is the queue.
+ * All that this shard knows of one peer: its last report, what it has acknowledged, and which own records are on their
+ * way to it. The window bounds memory for a slow or dead peer. There is no send queue: the log is the queue.
  *
  * <p>Source: the progress of a follower in Ongaro, "Consensus: bridging theory and practice", 2014, section 10.2.1, and
  * etcd-io/raft's {@code tracker} package.
@@ -45,7 +45,7 @@ final class PeerState {
         this.self = self;
     }
 
-    /** A new link stands. Records sent on an older link may be lost, so sending starts from what the peer reports. */
+    /** A new link is up. Records sent on an older link may be lost, so sending starts from what the peer reports. */
     void up(PeerView reported, long ticks) {
         up = true;
         view = reported;
@@ -100,8 +100,8 @@ final class PeerState {
     }
 
     /**
-     * Takes the time up to which the last report promises all taps of the peer. The promise counts once the records before it
-     * are applied here. An older open promise stays, so that there is progress under load.
+     * Takes the promise of the last report. It becomes valid when its record is applied here. An older open promise is
+     * kept: under load, the newest promise would always be ahead of the applied records.
      *
      * @param appliedSeq the peer's last record that is applied here
      */
@@ -150,7 +150,9 @@ final class PeerState {
         sent = record.seq();
     }
 
-    /** Sends again from the last acknowledged record if the peer has made no progress for too long: frames were lost. */
+    /**
+     * Sends again from the last acknowledged record if the peer has made no progress for too long: frames were lost.
+     */
     void resendIfStuck(long resendMillis, long ticks) {
         if (!inFlight.isEmpty() && ticks - progressedAt >= resendMillis << backoff) {
             backoff = Math.min(backoff + 1, BACKOFF_MAX);
@@ -158,7 +160,7 @@ final class PeerState {
         }
     }
 
-    /** Whether to tell the peer now that the records it needs are trimmed. Returns true once a pause. */
+    /** Whether to tell the peer now that the records it needs are trimmed. True at most once in each pause. */
     boolean maySayTrimmed(long pauseMillis, long ticks) {
         boolean due = !trimmedSaid || ticks - trimmedSaidAt >= pauseMillis;
         if (due) {

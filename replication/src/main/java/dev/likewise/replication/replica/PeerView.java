@@ -7,16 +7,17 @@ import dev.likewise.replication.store.ForkTips;
 import java.util.Set;
 
 /**
- * What one peer says of one shard.
+ * A peer's report of one shard.
  *
- * @param applied how much of each origin's log it has durably applied
- * @param purged its purge vector (G)
- * @param includedUntil all taps that its clock stamped up to this are in its log up to its own position in {@code applied}
- * @param pending whether it waits for a snapshot, or for the end of merging one
- * @param retired the replicas that it knows to be retired
- * @param heard ends of other origins' logs that it has heard of and that are beyond {@code applied}
- * @param forks what it has of logs that have forked
- * @param allMet whether it has met each peer that it was told of; it has told of all whom they knew
+ * @param applied how much of each origin's log the peer has durably applied
+ * @param purged the peer's purged vector
+ * @param includedUntil all taps that the peer's clock stamped up to this time are in its log, up to its own position in
+ *     {@code applied}
+ * @param pending whether the peer waits for a snapshot or merges one
+ * @param heard positions in other logs that the peer knows of, but has not applied
+ * @param forks the peer's tips of forked logs
+ * @param retired the replicas that the peer knows as retired
+ * @param allMet whether the peer has met all its configured peers; it has then also reported their members
  */
 public record PeerView(
         VersionVector applied,
@@ -27,7 +28,7 @@ public record PeerView(
         ForkTips forks,
         Set<ReplicaId> retired,
         boolean allMet) {
-    /** A peer that has said nothing. */
+    /** The view before the first report. */
     public static final PeerView NOTHING = new PeerView(
             VersionVector.EMPTY,
             VersionVector.EMPTY,
@@ -38,12 +39,12 @@ public record PeerView(
             Set.of(),
             false);
 
-    /** A peer that waits for nothing, knows of nobody retired and has met all it was told of. */
+    /** A peer that is not pending, knows no retired replica, and has met all its peers. */
     public PeerView(VersionVector applied, VersionVector purged, HybridTimestamp includedUntil) {
         this(applied, purged, includedUntil, false, Set.of(), true);
     }
 
-    /** A peer that has heard of nothing that it does not have. */
+    /** A peer that knows no forks and no positions beyond its applied vector. */
     public PeerView(
             VersionVector applied,
             VersionVector purged,
@@ -58,12 +59,12 @@ public record PeerView(
         retired = Set.copyOf(retired);
     }
 
-    /** This view, of a peer that knows more of the members. */
+    /** A copy with the peer's new knowledge of the members. */
     public PeerView withMembership(Set<ReplicaId> nowRetired, boolean nowAllMet) {
         return new PeerView(applied, purged, includedUntil, pending, heard, forks, nowRetired, nowAllMet);
     }
 
-    /** Whether it is a newcomer that waits for its first snapshot, and takes nothing else. */
+    /** Whether the peer is new and accepts only a snapshot. */
     public boolean takesNothing() {
         return pending && applied.equals(VersionVector.EMPTY);
     }

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The peers of this shard, and all records that travel between them: pushes own records, acknowledges others' records, answers
- * pulls, and pulls from a third replica when a link is cut.
+ * The peers of this shard, and all records that travel between them: pushes own records, acknowledges others' records,
+ * answers pulls, and pulls from a third replica when a link is cut.
  */
 final class Peers {
     /** The most messages that one step pushes to one peer, so that a step stays short when a whole window is free. */
@@ -167,8 +167,8 @@ final class Peers {
     }
 
     /**
-     * Answers a pull with records, or with the number of the first record that is kept. A second pull of the same peer and
-     * origin in one step gets no answer: this bounds what a step sends.
+     * Answers a pull with records, or with the number of the first record that is kept. A second pull of the same peer
+     * and origin in one step gets no answer: this bounds what a step sends.
      */
     void pull(StepState step, ReplicaId from, ReplicaId origin, long afterSeq) {
         if (afterSeq >= step.applied.seq(origin) || !answered.add(new Pull(from, origin))) {
@@ -220,7 +220,8 @@ final class Peers {
     }
 
     /**
-     * Sends own records to one peer as far as its window allows: those of this step from memory, older ones from the log.
+     * Sends own records to one peer as far as its window allows: those of this step from memory, older ones from the
+     * log.
      *
      * @param fresh own records of this step, which the store does not have yet
      * @param end the number of the last own record
@@ -265,8 +266,8 @@ final class Peers {
     }
 
     /**
-     * Pulls records from a third replica when their origin does not deliver. So a cut link heals through another region. In
-     * steady state nothing is pulled and nothing is sent twice.
+     * Pulls records from a third replica when their origin does not deliver. So a cut link heals through another
+     * region. In steady state nothing is pulled and nothing is sent twice.
      */
     static final class Relay {
         /** A pull in flight. Until it is answered or expires, there is no second pull for that origin. */
@@ -282,7 +283,9 @@ final class Peers {
             this.graceMillis = graceMillis;
         }
 
-        /** New records were applied. From the origin itself: it delivers. From another peer: the next pull may follow. */
+        /**
+         * New records were applied. Records from the origin restart the grace time; relayed ones allow the next pull.
+         */
         void delivered(ReplicaId origin, ReplicaId from, long ticks) {
             if (from.equals(origin)) {
                 behindSince.put(origin, ticks);

@@ -19,14 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Purges tombstones. All four conditions of {@code docs/replication.md} must hold: the tombstone has no credits, all members
- * have its record, it is older than any late tap, and the shard waits for nothing.
+ * Purges tombstones. All four conditions of {@code docs/replication.md} must hold: the tombstone has no credits, all
+ * members have its record, it is older than any late tap, and the shard waits for nothing.
  *
- * <p>A sweep goes through the purge queue, origin by origin and some rows a tick, so that it never delays a step for long. The
- * queue of an origin is in the order of time, except for late taps. So a sweep reads registers only up to the first tombstone
- * that must wait, and only counts those behind it.
+ * <p>A sweep goes through the purge queue, origin by origin and some rows a tick, so that it never delays a step for
+ * long. The queue of an origin is in the order of time, except for late taps. So a sweep reads registers only up to the
+ * first tombstone that must wait, and only counts those behind it.
  *
- * <p>Source of the cut: Wuu and Bernstein, "Efficient solutions to the replicated log and dictionary problems", PODC 1984.
+ * <p>Source of the cut: Wuu and Bernstein, "Efficient solutions to the replicated log and dictionary problems", PODC
+ * 1984.
  */
 final class Purging {
     private static final int READ_AT_ONCE = 32;
@@ -40,13 +41,15 @@ final class Purging {
     /** The origins that this sweep has not finished. */
     private final Deque<ReplicaId> origins = new ArrayDeque<>();
 
-    /** For each origin, a record up to which all tombstones have credits. They stay until their key gets another tap. */
+    /**
+     * For each origin, a record up to which all tombstones have credits. They stay until their key gets another tap.
+     */
     private final Map<ReplicaId, Long> credited = new HashMap<>();
 
     /** The last row of the queue that was looked at. */
     private Optional<Tombstone> at = Optional.empty();
 
-    /** Whether all tombstones behind {@link #at} must wait. */
+    /** Whether all tombstones after {@link #at} must wait. */
     private boolean waiting;
 
     /** Whether a tombstone before {@link #at} can be purged later. */
@@ -91,10 +94,10 @@ final class Purging {
     }
 
     /**
-     * A consistent cut through all logs: the applied vectors of all active members, by their reports. It exists only if no tap
-     * on an older state can be in flight. Therefore each member must have reported, and its report must hold nothing that is new
-     * here. The member must also know all retired replicas, have the same tips of forked logs, and have met all its peers: else
-     * it may be the only one that knows of another member.
+     * A consistent cut through all logs: the reported applied vectors of all active members. It is empty while a tap on
+     * an older state can be in flight. So each member must have reported, and all records in its report must be applied
+     * here. The member must also know all retired replicas and have the same tips of forked logs. And it must have met
+     * all its peers, because one of them may be a member that this node does not know.
      */
     private Optional<List<VersionVector>> cut(StepState step) {
         List<VersionVector> reports = new ArrayList<>();
@@ -123,7 +126,8 @@ final class Purging {
         int rows = settings.rows();
         while (rows > 0 && !origins.isEmpty()) {
             ReplicaId origin = origins.peekFirst();
-            long cutSeq = cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
+            long cutSeq =
+                    cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
             List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
             look(step, origin, found, cutSeq);
             if (found.size() < rows) {

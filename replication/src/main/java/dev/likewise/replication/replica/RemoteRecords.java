@@ -12,8 +12,9 @@ import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 /**
  * Applies the records of other replicas, in the order of each log and each exactly once.
  *
- * <p>Invariant: the applied vector says exactly which records are in the registers, because both change in one commit. A
- * duplicate is skipped. A record after a gap is dropped and sent again later. A record that breaks the chain is refused.
+ * <p>Invariant: the applied vector says exactly which records are in the registers, because both change in one commit.
+ * A duplicate is skipped. A record after a gap is dropped and sent again later. A record that breaks the chain is
+ * refused.
  */
 final class RemoteRecords {
     private final ReplicaId self;
@@ -33,7 +34,7 @@ final class RemoteRecords {
     /**
      * Applies the new records of a message.
      *
-     * @return whether there was one
+     * @return whether any record was applied
      */
     boolean apply(StepState step, ReplicaId from, Message.Records message) {
         boolean any = false;
@@ -60,8 +61,7 @@ final class RemoteRecords {
         try {
             record = new StoredRecord(origin, seq, bytes);
             if (!rules.extendsChain(Chain.next(before.chain(), bytes, Long.BYTES), record.chain())) {
-                step.fault(
-                        Fault.Kind.CHAIN_BROKEN, from, origin, "record " + seq + " does not extend " + before);
+                step.fault(Fault.Kind.CHAIN_BROKEN, from, origin, "record " + seq + " does not extend " + before);
                 if (step.members.isRetired(origin)) {
                     forks.suspect(step, origin);
                 }
@@ -83,15 +83,15 @@ final class RemoteRecords {
         step.advance(origin, record.position());
         if (rules.takesColumn(origin, self, step.members.isRetired(origin))) {
             decoded.columns()
-                    .forEach((subject, column) -> step.setColumn(
-                            subject, origin, rules.heardColumn(step.column(subject, origin), column)));
+                    .forEach((subject, column) ->
+                            step.setColumn(subject, origin, rules.heardColumn(step.column(subject, origin), column)));
         }
         follow(step, from, origin, decoded);
         step.load(decoded.taps().stream().map(DecodedRecord.Tap::key).toList());
         decoded.taps().forEach(tap -> counting.merge(step, tap.key(), tap.register(), record.seq()));
     }
 
-    /** Lets the own clock follow the origin's clock. With an implausible wall clock it would follow any timestamp. */
+    /** Lets the own clock follow the origin's clock. Skipped if the wall clock is wrong, as the limit is wrong too. */
     private void follow(StepState step, ReplicaId from, ReplicaId origin, DecodedRecord decoded) {
         long wallMicros = step.now.wallMicros();
         if (!LocalTaps.isPlausible(wallMicros)) {

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 /**
  * One shard on one node. It takes inputs in batches and routes each to the class that handles it.
  *
- * <p>Not thread-safe. It reads the store during a step and never writes. {@link dev.likewise.replication.store} holds the
- * driver's part of the contract, {@code docs/replication.md} the protocol, {@code docs/counting.md} why counts are exact.
+ * <p>Not thread-safe. It reads the store during a step and never writes. {@link dev.likewise.replication.store} holds
+ * the driver's part of the contract, {@code docs/replication.md} the protocol, {@code docs/counting.md} why counts are
+ * exact.
  */
 public final class Replica implements Stepper {
     // How old the durable clock may get while nothing else is written. Each write costs a sync.
@@ -65,7 +66,7 @@ public final class Replica implements Stepper {
     /** Whether the shard has no data and waits for its first snapshot. */
     private boolean newcomer;
 
-    /** Since when a founder knows only members without data, in ticks. */
+    /** Since when this founding node has seen only members without data, in ticks. */
     private OptionalLong emptySince = OptionalLong.empty();
 
     /**
@@ -105,7 +106,8 @@ public final class Replica implements Stepper {
         foundingGraceMillis = settings.relayGraceMillis();
         pieceRows = settings.snapshots().chunkRows();
         clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
-        log = new OwnLog(self, settings.recordBytes(), rules, clock, state.applied().of(self));
+        log = new OwnLog(
+                self, settings.recordBytes(), rules, clock, state.applied().of(self));
         rollbacks = new RollbackDetector(self, rules, store, log.end());
         rollbacks.members(members);
         forks = new ForkDetector(self, rules, store, state);
@@ -124,16 +126,15 @@ public final class Replica implements Stepper {
     }
 
     /**
-     * What others may know of the shard once the last step is durable; before the first step, what the store had.
+     * The state to publish once the last step is durable. Before the first step it is the state in the store.
      *
-     * <p>It is complete up to the clock that was written, not up to the running clock. A replica that is made again starts at the
-     * written clock, and with a wall clock that was set back its next taps come right behind that.
+     * <p>The view promises all taps up to the stored clock, not the running clock. A reloaded replica starts at the
+     * stored clock. If the wall clock was set back, its next stamps come right after that.
      */
     @Override
     public ShardView view() {
-        // Ends of others' logs that are not applied here. If one of these logs loses its end, this shard is a witness.
-        VersionVector heard =
-                VersionVector.merge(lane.beyond(state.applied()), sink.beyond(state.applied(), members));
+        // Known positions that are not applied here. Their origins learn from them if they have lost records.
+        VersionVector heard = VersionVector.merge(lane.beyond(state.applied()), sink.beyond(state.applied(), members));
         return new ShardView(
                 shard,
                 state.applied(),
@@ -144,7 +145,9 @@ public final class Replica implements Stepper {
                 Math.max(0, log.end().seq() - peers.farthestAckedSeq()),
                 isPending(),
                 purging.gauges(),
-                heard, state.forks(), peers.progress());
+                heard,
+                state.forks(),
+                peers.progress());
     }
 
     /** Whether the shard waits for a snapshot or merges one. */
@@ -152,7 +155,7 @@ public final class Replica implements Stepper {
         return newcomer || sink.isPending();
     }
 
-    /** Frees what it holds of the store. The replica must not be used afterwards. */
+    /** Frees the open views of the store. The replica must not be used afterwards. */
     @Override
     public void close() {
         retired.close();
@@ -161,12 +164,12 @@ public final class Replica implements Stepper {
     }
 
     /**
-     * Takes some inputs, in order.
+     * Handles a batch of inputs, in order.
      *
-     * @param now the time of all of them
-     * @param inputs what happened; may be empty
-     * @return what to write, and the effects that may happen once that is durable
-     * @throws dev.likewise.replication.store.StoreException if the store cannot be read; the replica must be thrown away
+     * @param now the time of all inputs
+     * @param inputs may be empty
+     * @return the commit, and the effects that may happen once it is durable
+     * @throws dev.likewise.replication.store.StoreException if a read fails; the driver must discard the replica
      */
     @Override
     public Outcome step(Now now, List<Input> inputs) {
@@ -188,12 +191,12 @@ public final class Replica implements Stepper {
         log.seal(step);
         step.advance(self, log.end());
         List<StoredRecord> own = step.records().stream()
-                .filter(sealed -> sealed.origin().equals(self))
+                .filter(added -> added.origin().equals(self))
                 .toList();
-        own.forEach(sealed -> rollbacks.sealed(sealed.position()));
+        own.forEach(added -> rollbacks.sealed(added.position()));
         peers.flush(step, own, log.end());
         if (!sink.isMerging()) {
-            // During a merge the columns are not published, so what is ahead of them must stay.
+            // A merge does not publish its columns, so the values of the count lane stay until it ends.
             lane.settle(step);
         }
         Optional<Commit> commit = commit(step);
@@ -210,7 +213,7 @@ public final class Replica implements Stepper {
                 step.unfinished);
     }
 
-    /** Does what is due as time passes. */
+    /** Runs the periodic work. */
     private void tick(StepState step) {
         forks.tick(step);
         trimming.tick(step);
@@ -223,7 +226,7 @@ public final class Replica implements Stepper {
         digests.tick(step, isPending());
     }
 
-    /** Does one piece of each long work. */
+    /** Does one piece of each long task. */
     private void proceed(StepState step) {
         retired.work(step, pieceRows);
         source.serve(step);
@@ -233,7 +236,7 @@ public final class Replica implements Stepper {
 
     private void merged(StepState step, SnapshotHeads.Head head) {
         if (newcomer) {
-            // Without the limit on drift: no stamp may be below what the sponsor has seen.
+            // Ignores the drift limit: no new stamp may be below the clock of the snapshot's source.
             clock.startAt(head.clock());
             newcomer = false;
         } else if (LocalTaps.isPlausible(step.now.wallMicros())) {
@@ -257,8 +260,9 @@ public final class Replica implements Stepper {
     }
 
     /**
-     * Whether there is no data to fetch: all known members have reported that they are empty too. Members that this node has not
-     * met yet may have data. So it waits a moment for them, and for ever while it has met no peer.
+     * Whether this founding node may begin without a snapshot: all known members have reported that they are empty. A
+     * configured peer that it has not met may have data. The node waits for it for the grace time, or without limit
+     * while no peer is connected.
      */
     private boolean mayFound(Now now) {
         boolean othersAreEmpty = members.active().stream()
@@ -296,14 +300,15 @@ public final class Replica implements Stepper {
                 state));
     }
 
-    /** The clock is written also while nothing else is, so that peers learn that they are up to date. */
+    /** An idle shard still writes its clock, so that its peers learn that they are up to date. */
     private boolean isClockOld(long wallMicros) {
         return LocalTaps.isPlausible(wallMicros) && wallMicros - state.clock().micros() >= CLOCK_AGE_MAX_MICROS;
     }
 
     /**
-     * The counts to publish. While a snapshot is merged these are only the counts of posts that were tapped here, because the
-     * user must see the own tap at once. All others follow when the merge ends, see {@link Outcome#recount}.
+     * The counts to publish. While a snapshot is merged these are only the counts of posts that were tapped here,
+     * because the user must see the own tap at once. All others follow when the merge ends, see
+     * {@link Outcome#recount}.
      */
     private Map<Subject, PnVector> counts(StepState step) {
         Map<Subject, PnVector> counts = step.counts();
@@ -413,7 +418,8 @@ public final class Replica implements Stepper {
                 sink.ask(step, peer);
             }
             if (!isPending() && !view.pending() && !step.applied.covers(view.purged())) {
-                String detail = "it has purged what leads to " + view.purged() + ", here is " + step.applied;
+                String detail =
+                        "it has purged up to " + view.purged() + ", this shard has applied only " + step.applied;
                 step.fault(Outcome.Fault.Kind.PURGED_BEYOND, peer, self, detail);
             }
         }
@@ -536,13 +542,14 @@ public final class Replica implements Stepper {
 
     /** What it means that a shard has no data when its replica is made. */
     public enum Beginning {
-        /** Nobody has tapped anything. */
+        /** The shard is really empty, and takes taps at once. */
         SETTLED,
-        /** The node is a newcomer: a peer has what is missing, and the shard takes a snapshot before anything else. */
+        /** The node is new. The shard fetches a snapshot from a peer before it does anything else. */
         JOINING,
         /**
-         * The node was told to be one of a cluster's first. It may also have lost its disk, and be started by the same command:
-         * so it joins whoever has anything, and goes on without a snapshot only if its peers are as empty as it is.
+         * The node is configured as one of the first in its cluster. But it may have lost its disk and been restarted
+         * by the same command. So it joins any peer that has data, and begins without a snapshot only if its peers are
+         * empty too.
          */
         FOUNDING
     }

@@ -4,21 +4,19 @@ import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 
 /**
- * Limits of one shard's replica.
+ * The limits of one shard's replica.
  *
- * @param maxClockDriftMicros how far ahead of the wall clock others are followed
- * @param windowBytes how many bytes of records may be on their way to one peer, not yet acknowledged; one record is always
- *     allowed
- * @param pullBytes how many bytes one pull is answered with
- * @param relayGraceMillis how long an origin may fail to deliver before its records are pulled from another
- * @param resendMillis after which records that were not acknowledged are sent again; doubles up to sixteen times
- * @param recordBytes where a log record is ended and the next one begun; below {@code StoredRecord.MAX_BYTES} by the
- *     size of one more row
+ * @param maxClockDriftMicros how far ahead of the wall clock the replica follows other clocks
+ * @param windowBytes the most unacknowledged bytes of records for one peer; one record is always allowed
+ * @param pullBytes the most bytes of records in one message, pushed or pulled
+ * @param relayGraceMillis how long to wait for an origin before pulling its records from another peer
+ * @param resendMillis when to send unacknowledged records again; the pause doubles, up to 16 times this value
+ * @param recordBytes the size at which a record is sealed; one more row must fit into {@code StoredRecord.MAX_BYTES}
  * @param retention how long the log is kept
- * @param purge when tombstones go
- * @param snapshots how snapshots are sent and taken
- * @param lane the count lane
- * @param digestMillis the pause between two digests with one peer
+ * @param purge when tombstones are purged
+ * @param snapshots how snapshots are served and fetched
+ * @param lane the limits of the count lane
+ * @param digestMillis the pause between two comparisons
  */
 public record ReplicaSettings(
         long maxClockDriftMicros,
@@ -40,7 +38,7 @@ public record ReplicaSettings(
 
     private static final int RECORD_BYTES_MAX = StoredRecord.MAX_BYTES - RecordBuilder.ROW_BYTES_MAX;
 
-    /** The rest as in production. */
+    /** Uses the standard values for all other settings. */
     public ReplicaSettings(
             long maxClockDriftMicros,
             int windowBytes,
@@ -77,18 +75,19 @@ public record ReplicaSettings(
     }
 
     /**
-     * How long one shard's log is kept beyond what all peers have.
+     * How long one shard keeps its logs.
      *
-     * @param logBytes how much of one origin's log is kept for peers that do not have it; those come later by snapshot
-     * @param logMillis how long
-     * @param eventBytes how much of the own log is kept for consumers of events, whatever the peers need
-     * @param eventMillis how long, unless there is more than {@code eventBytes}
+     * @param logBytes how much of each origin's log is kept for peers that lack it; beyond that they need a snapshot
+     * @param logMillis how long records are kept for such peers
+     * @param eventBytes how much of the own log is kept for consumers of events, even if all peers have it
+     * @param eventMillis how long records are kept for consumers, within {@code eventBytes}
      * @param everyMillis the pause between two trims
      */
-    public record RetentionSettings(long logBytes, long logMillis, long eventBytes, long eventMillis, long everyMillis) {
+    public record RetentionSettings(
+            long logBytes, long logMillis, long eventBytes, long eventMillis, long everyMillis) {
         private static final long DAY_MILLIS = 86_400_000;
 
-        /** 64 MiB and 3 days for peers, 64 MiB and 7 days for events; of sixteen shards, 1 GiB each. */
+        /** 64 MiB and 3 days for peers, 64 MiB and 7 days for events. With 16 shards, each limit is 1 GiB. */
         public static final RetentionSettings STANDARD =
                 new RetentionSettings(64 << 20, 3 * DAY_MILLIS, 64 << 20, 7 * DAY_MILLIS, 10_000);
 
@@ -104,9 +103,9 @@ public record ReplicaSettings(
     /**
      * When tombstones are purged.
      *
-     * @param ageMicros how far the clock has to be past a tombstone, in microseconds: the oldest that a late tap may be
+     * @param ageMicros the least age of a tombstone, which is the largest age of a late tap
      * @param everyMillis the pause between two sweeps of the purge queue
-     * @param rows how many rows of the queue one step looks at
+     * @param rows how many rows of the queue one step reads
      */
     public record PurgeSettings(long ageMicros, long everyMillis, int rows) {
         /** 24 hours, a sweep a minute, 500 rows a step. */
@@ -120,17 +119,16 @@ public record ReplicaSettings(
     }
 
     /**
-     * How snapshots are sent and taken.
+     * How snapshots are served and fetched.
      *
-     * @param chunkRows how many rows one chunk has at the most, which is also what one step merges
-     * @param windowChunks how many chunks may be asked for and not be there yet
-     * @param retryMillis after which chunks that did not come are asked for again, then after pauses that double
-     * @param giveUpMillis how long a source may be silent before the snapshot is asked of another; as long a source keeps a
-     *     snapshot that nobody asks for
-     * @param viewsMax how many snapshots of one shard are served at once; more are refused, and asked for again later
+     * @param chunkRows the most rows in a chunk; a step merges one chunk
+     * @param windowChunks the most open requests for chunks
+     * @param retryMillis when to ask again for a missing chunk; the pause then doubles
+     * @param giveUpMillis how long each side waits for a silent peer before it gives the snapshot up
+     * @param viewsMax how many snapshots a shard serves at once; it refuses further peers, and they ask again later
      */
     public record SnapshotSettings(int chunkRows, int windowChunks, long retryMillis, long giveUpMillis, int viewsMax) {
-        /** Where a chunk ends, whatever its rows, in bytes; about. */
+        /** A chunk ends at about this size, even if it could have more rows. */
         public static final int CHUNK_BYTES = 256 << 10;
 
         /** 1,000 rows, 8 chunks, 2 seconds, 30 seconds, 4 at once. */
@@ -146,16 +144,16 @@ public record ReplicaSettings(
     }
 
     /**
-     * The count lane.
+     * The limits of the count lane.
      *
-     * @param everyMillis the least pause between two frames to one peer
-     * @param frameSubjects how many subjects one frame has at the most
-     * @param subjectsMax how many subjects are remembered for each peer that is behind or gone, and as many of each peer that
-     *     sends; beyond that the lane leaves some out, and their counts come with the records
-     * @param pieceBytes how many bytes of records are looked through at once for what a peer lacks
+     * @param everyMillis the shortest pause between two messages to one peer
+     * @param frameSubjects the most subjects in one message
+     * @param subjectsMax the most subjects that sender and receiver remember for each peer; the counts of further
+     *     subjects arrive with the records
+     * @param pieceBytes how many bytes of records one step scans for changed subjects
      */
     public record CountLaneSettings(long everyMillis, int frameSubjects, int subjectsMax, int pieceBytes) {
-        /** About what a subject and its column take in a frame. */
+        /** The estimated size of a subject and its column in a frame. */
         public static final int ROW_BYTES = 40;
 
         /** 100 ms, 2,000 subjects a frame, 50,000 remembered, 32 KiB a piece. */
@@ -170,8 +168,8 @@ public record ReplicaSettings(
     }
 
     /**
-     * Checks that settings are not too small. A class of its own, as the settings in {@link ReplicaSettings} would otherwise
-     * need that class to be initialized, which needs theirs.
+     * Checks lower bounds. It is a separate class to avoid a cycle: the nested settings must not initialize
+     * {@link ReplicaSettings}, whose constant needs theirs.
      */
     private static final class LeastValues {
         private LeastValues() {}

@@ -23,14 +23,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The columns of retired replicas: what the registers say, no longer what the replicas said. When one is heard to be retired
- * its column is derived by a pass over all registers as they were at one moment, a piece at a time, subject by subject; what
- * replaces a register meanwhile is collected where the pass has not been yet, and moves the column where it has. From then
- * on the column is kept like the own one.
+ * Derives the columns of retired replicas from the registers, because these replicas cannot correct them any more.
  *
- * <p>A subject's count changes once, when the pass is through with it. The durable marker is the difference between the
- * member table, which says who is retired, and {@code ShardState.derived}, which says whose pass is over: a pass that a
- * restart cuts short begins again, and finds what it had set before right or overwrites it.
+ * <p>After a retirement, a pass adds up the replica's credits in one moment of the store, some rows in each step.
+ * Registers may change meanwhile. If the pass has finished their subject, the change goes to the column at once;
+ * otherwise the pass collects it. So the pass changes each count only once. Afterwards the counting rule maintains the
+ * column like the own one.
+ *
+ * <p>A pass is due for each replica that is retired in the member table and missing in {@code ShardState.derived}. Both
+ * are durable, so an interrupted pass begins again after a restart. It overwrites its earlier results.
  */
 final class RetiredColumns {
     private final ReplicaId self;
@@ -38,12 +39,12 @@ final class RetiredColumns {
     private final ShardReader store;
     private final Set<ReplicaId> derived;
 
-    /** Those that are retired and whose pass is not over. */
+    /** The retired replicas whose pass has not ended. */
     private final Set<ReplicaId> underived = new TreeSet<>();
 
     private Pass pass;
 
-    /** @param derived those whose pass is over, as the store has it */
+    /** @param derived the replicas whose pass has ended, from the store */
     RetiredColumns(ReplicaId self, Rules rules, ShardReader store, Collection<ReplicaId> derived) {
         this.self = self;
         this.rules = rules;
@@ -51,19 +52,19 @@ final class RetiredColumns {
         this.derived = new TreeSet<>(derived);
     }
 
-    /** The member table, whenever it changes. */
+    /** Takes a new member table. */
     void members(MemberTable table) {
         underived.addAll(table.retired());
         underived.remove(self);
         underived.removeAll(derived);
     }
 
-    /** Whether some retired replica's column is not what the registers say yet. */
+    /** Whether the column of any retired replica is not derived yet. */
     boolean isPending() {
         return !underived.isEmpty();
     }
 
-    /** Begins a pass if one is due; before anything is replaced in a step, or the moment would lack it. */
+    /** Begins a pass if one is due. Must run first in a step, because the moment lacks the step's changes. */
     void begin() {
         if (pass == null && isPending()) {
             pass = new Pass(rules, new TreeSet<>(underived), store.moment());
@@ -84,7 +85,7 @@ final class RetiredColumns {
         }
     }
 
-    /** A register is replaced: moves the columns that are derived already. */
+    /** Applies the counting rule for all retired replicas when a register is replaced. */
     void replaced(StepState step, RegisterKey key, Register old, Register replacement) {
         for (ReplicaId retired : derived) {
             move(step, key.subject(), retired, rules.derivedCorrection(old, replacement, retired));
@@ -110,7 +111,7 @@ final class RetiredColumns {
         }
     }
 
-    /** Gives back what it holds of the store. */
+    /** Frees the store's moment. */
     void close() {
         if (pass != null) {
             pass.moment.close();
@@ -118,13 +119,13 @@ final class RetiredColumns {
         }
     }
 
-    /** Goes through registers and columns in step, both in the order of the subjects. */
+    /** Reads registers and columns side by side, in the order of the subjects. */
     private static final class Pass {
         private final Rules rules;
         private final Set<ReplicaId> targets;
         private final ShardMoment moment;
 
-        /** What has replaced registers of subjects that the pass has not been through since the moment. */
+        /** Changes of credits since the moment, for subjects that the pass has not finished. */
         private final NavigableMap<Subject, Map<ReplicaId, Long>> collected = new TreeMap<>();
 
         private final ArrayDeque<KeyedRegister> registers = new ArrayDeque<>();
@@ -155,7 +156,7 @@ final class RetiredColumns {
             collected.computeIfAbsent(subject, first -> new HashMap<>()).merge(retired, (long) d, Long::sum);
         }
 
-        /** Looks at so many rows; whether that were all. */
+        /** Reads up to this many rows. Returns whether the pass has ended. */
         private boolean step(StepState step, int rows) {
             for (int i = 0; i < rows && !over; i++) {
                 fill(rows);
@@ -209,7 +210,7 @@ final class RetiredColumns {
             return subject.compareTo(row.subject()) < 0 ? subject : row.subject();
         }
 
-        /** A subject that has a column has to be set, if only to nothing. */
+        /** An existing column must be overwritten, even if no register has a credit. */
         private void begin(PnVector held) {
             targets.stream()
                     .filter(retired -> !held.column(retired).equals(PnCounter.ZERO))
@@ -226,7 +227,7 @@ final class RetiredColumns {
             sums.forEach((retired, sum) -> set(step, at, retired, sum));
             sums = new HashMap<>();
             through = at;
-            // Of subjects that the moment did not have, nothing but this is known.
+            // Adds the collected changes, also for subjects that did not exist in the moment.
             NavigableMap<Subject, Map<ReplicaId, Long>> before = collected.headMap(through, true);
             before.forEach((subject, moved) -> moved.forEach((retired, d) -> move(step, subject, retired, d)));
             before.clear();

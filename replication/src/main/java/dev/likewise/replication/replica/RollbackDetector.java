@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Holds what peers know of this replica's log against the log itself. A peer that knows a record which is not in it, or
- * another in its place, knows a log that this disk has lost, or that another copy of it has written: then this replica must
- * not go on as the one it believes to be. Up to where all members agree, nothing of the log can ever be only here.
+ * Compares the own log with the positions that peers know of it. A peer may know a record after the end, or another
+ * chain at the same number. Then this disk was rolled back or copied, and the node must start over.
  *
- * <p>Records that are trimmed cannot be compared; all members have had those.
+ * <p>The class also tracks how much of the own log each member has with the right chain. It cannot compare positions
+ * whose records are trimmed.
  */
 final class RollbackDetector {
-    /** Chains of so many of the last own records are at hand without a read. */
+    /** The chains of this many recent own records are kept in memory. */
     private static final int RECENT = 1 << 9;
 
     private final ReplicaId self;
@@ -28,14 +28,14 @@ final class RollbackDetector {
     private final ShardReader store;
     private final long[] chains = new long[RECENT];
 
-    /** What each peer was seen to have, last. */
+    /** The last position of each peer that matched the own log. */
     private final Map<ReplicaId, LogPosition> agreed = new TreeMap<>();
 
     private Set<ReplicaId> others = Set.of();
     private LogPosition end;
     private long firstRecent;
 
-    /** See {@link #shared}; of the members and what they were seen to have. */
+    /** The cached result of {@link #shared()}. */
     private long shared;
 
     /**
@@ -49,7 +49,7 @@ final class RollbackDetector {
         sealed(end);
     }
 
-    /** The member table, whenever it changes. */
+    /** Takes a new member table. */
     void members(MemberTable table) {
         others = new TreeSet<>(table.active());
         others.remove(self);
@@ -60,7 +60,7 @@ final class RollbackDetector {
         shared = rules.shared(others.stream().mapToLong(this::agreedSeq));
     }
 
-    /** The own log ends here now, one record further. */
+    /** Notes a new own record. */
     void sealed(LogPosition position) {
         chains[slot(position.seq())] = position.chain();
         end = position;
@@ -79,14 +79,14 @@ final class RollbackDetector {
         }
     }
 
-    /** A peer has heard that the own log came to this position, and may have no record of it. */
+    /** A peer knows of this position in the own log, but may not have its record. */
     void heard(StepState step, ReplicaId peer, LogPosition position) {
         if (position.seq() > 0) {
             agrees(step, peer, position);
         }
     }
 
-    /** Whether it is a position of the own log; false too where that cannot be told. */
+    /** Whether the position is in the own log; false if its record is trimmed. A contradiction is a fault. */
     private boolean agrees(StepState step, ReplicaId peer, LogPosition known) {
         if (known.seq() > end.seq()) {
             if (rules.isBeyond(known.seq(), end.seq())) {
@@ -117,14 +117,14 @@ final class RollbackDetector {
         step.fault(Fault.Kind.LOG_LOST, peer, self, detail);
     }
 
-    /** The number of the last own record that some other active member was seen to have; the end if there is no other. */
+    /** The last own record that at least one other active member has. Without other members: the end of the log. */
     long someoneHas() {
         return others.isEmpty()
                 ? end.seq()
                 : others.stream().mapToLong(this::agreedSeq).max().getAsLong();
     }
 
-    /** The number of the last own record that every active member was seen to have; the end if there is no other. */
+    /** The last own record that all other active members have. Without other members: the end of the log. */
     long everyoneHas() {
         return others.isEmpty()
                 ? end.seq()
@@ -135,7 +135,7 @@ final class RollbackDetector {
         return agreed.getOrDefault(other, LogPosition.START).seq();
     }
 
-    /** The number of the last own record that all other active members were seen to have; 0 if there is none. */
+    /** The last own record that all other active members have. Without other members: 0. */
     long shared() {
         return shared;
     }

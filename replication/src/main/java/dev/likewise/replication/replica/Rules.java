@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * The decisions that correctness depends on, one method each. Production uses this class as it is. The simulator overrides one
- * method at a time, and its laws must notice.
+ * The decisions that correctness depends on, one method each. Production uses this class as it is.
+ *
+ * <p>Each method is here so that a test can break it: the simulator's {@code BrokenRule} or {@code BrokenRulesTest}
+ * overrides it, and a law must notice. That is why some methods only return a constant or their argument.
  */
 class Rules {
     // Counting
@@ -33,19 +35,19 @@ class Rules {
     /**
      * The net of a retired replica's column after all registers were read.
      *
-     * @param sum of its credits
+     * @param sum the sum of its credits
      * @param held the net before
      */
     long derivedNet(long sum, long held) {
         return sum;
     }
 
-    /** Whether a tap that has moved the own column by this much is an event. A repeated like is none. */
+    /** Whether a tap that changed the own column by this much is an event. A repeated tap is not. */
     boolean isEvent(int moved) {
         return moved != 0;
     }
 
-    /** Whether the own log tells of a move of the own column without a tap. */
+    /** Whether the own log lists this change of the own column as a correction. */
     boolean isToldAsCorrection(int moved) {
         return moved != 0;
     }
@@ -72,7 +74,7 @@ class Rules {
         return !column.equals(self) && !retired;
     }
 
-    /** A column after another value of it has come. */
+    /** Merges a received column into the local one. */
     PnCounter heardColumn(PnCounter held, PnCounter heard) {
         return PnCounter.merge(held, heard);
     }
@@ -202,7 +204,8 @@ class Rules {
     }
 
     /**
-     * The record of a tombstone that came without its record. It must not be too early, or the tombstone is purged too early.
+     * The record number for a tombstone that came without its record. A number that is too small would allow an early
+     * purge.
      *
      * @param senderHas the number of the last record of that log that the sender has applied
      */
@@ -222,7 +225,7 @@ class Rules {
         return register.present() || !register.credits().isEmpty();
     }
 
-    /** Whether a newer register of a peer was lost here. An unknown tombstone without credits was not: it is purged here. */
+    /** Whether to merge a peer's register. A tombstone without credits is skipped if it is already purged here. */
     boolean isMissed(Register theirs, Register held) {
         return !held.isNever() || isCompared(theirs);
     }

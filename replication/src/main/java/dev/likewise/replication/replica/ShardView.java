@@ -7,19 +7,20 @@ import dev.likewise.replication.store.ForkTips;
 import java.util.Map;
 
 /**
- * What a shard lets others know of itself, true once its step is durable. Immutable; drivers publish it to any thread.
+ * The published state of a shard, valid once its step is durable. Immutable, so any thread may read it.
  *
  * @param shard the shard's number
- * @param applied V, durable
- * @param purged G
- * @param horizon H
- * @param includedUntil all local taps stamped up to this are in the own log up to the own position in {@code applied}
- * @param heardUntil for each other origin: all its taps stamped up to this are applied here
- * @param unsentRecords own records that no peer is known to have
- * @param pending whether a snapshot is asked for, on its way in or being merged; always so in a newcomer that has none yet
- * @param tombstones what the last sweep of the purge queue found
- * @param heard ends of other origins' logs that were heard of and are beyond {@code applied}
- * @param forks what is here of logs that have forked
+ * @param applied how much of each origin's log is applied
+ * @param purged for each origin, the last record of which a tombstone was purged
+ * @param horizon the largest time of a purged tombstone
+ * @param includedUntil all taps that the own clock stamped up to this time are in the own log, up to the own position
+ *     in {@code applied}
+ * @param heardUntil for each other origin, the time up to which all its taps are applied here
+ * @param unsentRecords the number of own records that no peer is known to have
+ * @param pending whether the shard waits for a snapshot or merges one
+ * @param tombstones the result of the last sweep of the purge queue
+ * @param heard positions in other logs that the shard knows of, but has not applied
+ * @param forks the tips of forked logs
  * @param peers what each peer has applied, also while it is away; a peer is missing until its first link
  */
 public record ShardView(
@@ -35,7 +36,7 @@ public record ShardView(
         VersionVector heard,
         ForkTips forks,
         Map<ReplicaId, PeerProgress> peers) {
-    /** A shard that waits for nothing, has seen no tombstones and heard of nothing that it does not have. */
+    /** A shard that is not pending and knows no tombstones, forks or unapplied positions. */
     public ShardView(
             int shard,
             VersionVector applied,
@@ -73,11 +74,11 @@ public record ShardView(
     public record PeerProgress(long ackedSeq, VersionVector reported) {}
 
     /**
-     * Tombstones of one shard, as the last whole sweep of the purge queue found them.
+     * The tombstones of one shard, counted by the last complete sweep.
      *
-     * @param live those that may be purged one day
-     * @param credited those that stay until another tap replaces them, as they have credits
-     * @param purged how many were purged since the replica was made
+     * @param live tombstones that may be purged later
+     * @param credited tombstones with credits, which stay until a tap replaces them
+     * @param purged tombstones purged since the replica was loaded
      */
     public record TombstoneGauges(long live, long credited, long purged) {
         /** Before the first sweep. */

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Takes a snapshot: asks for it, stages its chunks on disk, merges them when all are there, one a step, and raises V with
- * the last. What is staged outlives a restart; a merge that has begun always ends.
+ * Fetches and merges a snapshot. It first stages all chunks on disk. Then it merges one chunk in each step, and moves
+ * the applied vector with the last one. Staged chunks survive a restart, so a merge that has begun always ends.
  *
- * <p>All columns come before all registers. So a count is at no moment of the merge one that lacks a part of the snapshot:
- * it is that of both sides together, and what both have counted is taken back with the registers, as with the count lane.
+ * <p>All columns come before all registers (ADR 0008). So a count first includes both sides, and the registers then
+ * take back what both sides have counted, as with the count lane.
  */
 final class SnapshotSink {
     private final ReplicaId self;
@@ -37,7 +37,7 @@ final class SnapshotSink {
     private final ForkDetector forks;
     private final ShardReader store;
 
-    /** What is under way; {@code null} if nothing is. */
+    /** The notes of the current snapshot; {@code null} if there is none. */
     private StageNotes notes;
 
     private Head head;
@@ -80,27 +80,27 @@ final class SnapshotSink {
         askedTo = done;
     }
 
-    /** From asking to the end. */
+    /** True from the first request to the end of the merge. */
     boolean isPending() {
         return notes != null;
     }
 
-    /** Whether chunks are all there and not all merged. */
+    /** Whether all chunks are staged and the merge has not ended. */
     boolean isMerging() {
         return isPending() && notes.isComplete();
     }
 
-    /** Whether {@link #merge} would go on now: not as long as retired replicas of the snapshot's head are unknown here. */
+    /** Whether {@link #merge} can continue now. */
     boolean hasWork(StepState step) {
         return isMerging() && knowsRetired(step);
     }
 
-    /** Retired replicas come first: their columns are not taken. */
+    /** The merge waits until this shard knows the snapshot's retired replicas, because it must skip their columns. */
     private boolean knowsRetired(StepState step) {
         return head != null && step.members.retired().containsAll(head.members().retired());
     }
 
-    /** Asks a peer, unless there is something under way. */
+    /** Asks a peer for a snapshot, unless one is pending. */
     void ask(StepState step, ReplicaId peer) {
         if (isPending()) {
             return;
@@ -113,8 +113,8 @@ final class SnapshotSink {
     }
 
     /**
-     * Asks for the first chunk. Each time under a new id: the source begins a view with it, and if it has lost the one
-     * before, chunks of two views must not be taken for one snapshot.
+     * Asks for the first chunk, each time with a new id. The source may have lost its earlier view of the store, and
+     * chunks of two views must never mix.
      */
     private void begin(StepState step) {
         id = clock.now(step.now.wallMicros()).packed();
@@ -123,7 +123,7 @@ final class SnapshotSink {
         pull(step);
     }
 
-    /** Asks for what did not come. */
+    /** Asks again for the missing chunks. */
     private void askAgain(StepState step) {
         if (done == 0) {
             step.stage.add(new StageWrite.Erase(id, 0, Integer.MAX_VALUE));
@@ -134,7 +134,7 @@ final class SnapshotSink {
         }
     }
 
-    /** A link to a peer stands: if it is the source, goes on with it. */
+    /** A link has come up. Continues to fetch if the peer is the source. */
     void peerUp(StepState step, ReplicaId peer) {
         if (isFetchingFrom(peer)) {
             movedAt = step.now.ticks();
@@ -146,7 +146,7 @@ final class SnapshotSink {
         return isPending() && !notes.isComplete() && notes.source().equals(peer);
     }
 
-    /** Asks for the chunks that the window has room for; before the first one is there, for that one only. */
+    /** Asks for as many chunks as the window allows. Until the first chunk has arrived, asks only for that one. */
     private void pull(StepState step) {
         askedAt = step.now.ticks();
         int to = done == 0 ? 1 : done + settings.windowChunks();
@@ -155,7 +155,7 @@ final class SnapshotSink {
         }
     }
 
-    /** Where others' logs end in the snapshot that is on its way in, as far as that is not applied. */
+    /** The pending snapshot's positions in the logs of other active replicas, if they are not applied here. */
     VersionVector beyond(VersionVector applied, MemberTable members) {
         VersionVector ends = VersionVector.EMPTY;
         if (isPending() && head != null) {
@@ -171,9 +171,9 @@ final class SnapshotSink {
     }
 
     /**
-     * A chunk came; taken if it is the next.
+     * Stages a chunk if it is the next one.
      *
-     * @return the head, if that is what it was
+     * @return the snapshot's head, if this was the first chunk
      */
     Optional<Head> part(StepState step, ReplicaId from, Message.SnapshotPart part) {
         if (!isFetchingFrom(from) || part.id() != id || part.chunk() != done + 1) {
@@ -200,7 +200,7 @@ final class SnapshotSink {
         return part.chunk() == 1 ? Optional.of(head) : Optional.empty();
     }
 
-    /** Whatever is wrong in a chunk must come out here, as a merge that has begun has to end. */
+    /** Finds all errors before the chunk is staged, because a merge that has begun must not fail. */
     private void check(Message.SnapshotPart part) {
         if (part.chunk() == 1) {
             head = SnapshotHeads.read(part.content());
@@ -210,9 +210,9 @@ final class SnapshotSink {
     }
 
     /**
-     * A peer asks for a snapshot of this shard, which waits for one itself. Of those that wait for each other, in a ring of
-     * any length, one has a smaller id than who asks it; as long as nothing has come it gives way, or all would refuse each
-     * other for ever.
+     * A peer asks for a snapshot while this shard waits for one. Shards that wait for each other in a ring would refuse
+     * each other for ever. In every ring, some shard has a smaller id than the peer that asks it. That shard gives up
+     * its request, unless a chunk has arrived.
      */
     void giveWay(StepState step, ReplicaId peer) {
         boolean nothingCame = isPending() && !notes.isComplete() && done == 0;
@@ -236,8 +236,8 @@ final class SnapshotSink {
     }
 
     /**
-     * Asks again for what did not come, with pauses that double, as an answer to the request before is not taken any more;
-     * and gives up a source that says nothing, or that is retired.
+     * Gives up a silent or retired source, or asks again. The pauses double, because a new first request makes a slow
+     * answer to the previous one useless.
      */
     void tick(StepState step) {
         if (!isPending() || notes.isComplete()) {
@@ -253,9 +253,9 @@ final class SnapshotSink {
     }
 
     /**
-     * Merges the next chunk of a snapshot that was complete before this step.
+     * Merges the next chunk, if all chunks were staged before this step.
      *
-     * @return the snapshot's head when that was the last, so that all of it is merged
+     * @return the snapshot's head, if the merge has ended
      */
     Optional<Head> merge(StepState step) {
         boolean completeBefore =
@@ -304,7 +304,7 @@ final class SnapshotSink {
         }
     }
 
-    /** Says that all of it is here: V, G and H move, the records in between are never coming. */
+    /** Ends the merge: moves the applied and purged vectors and the horizon. The skipped records never arrive. */
     private Head end(StepState step) {
         Head merged = head;
         step.merged++;

@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Serves snapshots: for each peer that wants one the shard as it was when it asked first, chunk by chunk as it asks for
- * them. So the receiver sets the pace, and a chunk that was lost is asked for again. A step reads one chunk at the most.
+ * Serves snapshots. For each peer it keeps the moment of the store at the first request. The peer asks for each chunk,
+ * so it sets the pace and can repeat a request. A step reads at most one chunk.
  *
- * <p>What a chunk says may not be durable yet when it is read; like every effect it leaves only when it is.
+ * <p>A chunk may hold data that is not durable yet. Like every effect, it leaves only after the sync.
  */
 final class SnapshotSource {
     /** Where a chunk begins. */
@@ -33,7 +33,7 @@ final class SnapshotSource {
 
     private record Wanted(ReplicaId peer, long id, int chunk) {}
 
-    /** One snapshot under way; {@code starts} holds where chunks 2, 3, … begin, as far as that is known. */
+    /** One open snapshot. {@code starts} holds the beginnings of chunks 2, 3, …, as far as they are known. */
     private static final class Serving {
         private final long id;
         private final ShardMoment moment;
@@ -51,7 +51,7 @@ final class SnapshotSource {
     private final SnapshotSettings settings;
     private final ShardReader store;
     private final NavigableMap<ReplicaId, Serving> serving = new TreeMap<>();
-    /** The last snapshot of each peer that was begun here, so long as this replica lives. */
+    /** The id of the last snapshot begun for each peer. Not stored. */
     private final Map<ReplicaId, Long> begun = new HashMap<>();
 
     private final Deque<Wanted> wanted = new ArrayDeque<>();
@@ -62,15 +62,15 @@ final class SnapshotSource {
     }
 
     /**
-     * A peer asks for a chunk. What was begun is served to its end, whatever this shard waits for meanwhile: the moment is
-     * one in which nothing was pending.
+     * Queues a request for a chunk. An open snapshot is served to its end even if this shard becomes pending, because
+     * its moment is from before that.
      *
-     * @param member whether the peer is an active member, durably
-     * @param pending whether this shard waits for a snapshot itself, and so begins none
+     * @param member whether the peer is active in the durable member table
+     * @param pending whether this shard waits for a snapshot itself; it then begins no new one
      */
     void pull(StepState step, ReplicaId from, Message.SnapshotPull pull, boolean member, boolean pending) {
         Serving known = serving.get(from);
-        // Ids of one peer rise; a request that was under way for long must not begin a second view under its id.
+        // A peer's ids rise. A delayed request must not open a second moment with an old id.
         boolean begins = pull.chunk() == 1 && pull.id() > begun.getOrDefault(from, 0L);
         if (begins && member && !pending) {
             close(from);
@@ -92,17 +92,17 @@ final class SnapshotSource {
         }
     }
 
-    /** Whether chunks are wanted. */
+    /** Whether requests are queued. */
     boolean hasWork() {
         return !wanted.isEmpty();
     }
 
-    /** Sends the next chunk that is wanted, if any. */
+    /** Answers the next request, if there is one. */
     void serve(StepState step) {
         while (!wanted.isEmpty()) {
             Wanted next = wanted.removeFirst();
             Serving known = serving.get(next.peer());
-            // A start that is not known belongs to a chunk asked for out of turn; it will be asked for again.
+            // A request out of order is dropped, because the chunk's start is unknown. The peer will ask again.
             if (known != null && known.id == next.id() && next.chunk() <= known.starts.size() + 1) {
                 Message.SnapshotPart part = chunk(step, known, next.chunk());
                 step.served += part.last() ? 1 : 0;
@@ -141,7 +141,7 @@ final class SnapshotSource {
                         new Cursor(false, Optional.of(rows.get(rows.size() - 1).subject()), Optional.empty()));
     }
 
-    /** Empty at the end. */
+    /** Fills a chunk with registers. Returns the start of the next chunk, or empty after the last. */
     private Optional<Cursor> registers(Serving known, Cursor start, ChunkBuilder builder) {
         List<ShardMoment.KeyedRegister> rows = known.moment.registers(start.key(), settings.chunkRows());
         for (ShardMoment.KeyedRegister row : rows) {
@@ -158,7 +158,7 @@ final class SnapshotSource {
                         Optional.of(rows.get(rows.size() - 1).key())));
     }
 
-    /** Ends what nobody has asked for in a long time. */
+    /** Closes the snapshots whose peer has stopped asking. */
     void tick(StepState step) {
         List.copyOf(serving.keySet()).stream()
                 .filter(peer -> step.now.ticks() - serving.get(peer).askedAt >= settings.giveUpMillis())

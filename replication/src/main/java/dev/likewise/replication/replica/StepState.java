@@ -30,8 +30,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The working memory of one step: what the step has read from the store, and what it has changed so far. Reads see the step's
- * own changes. Only the {@link ColumnCache} outlives the step.
+ * The working memory of one step: what the step has read from the store, and what it has changed so far. Reads see the
+ * step's own changes. Only the {@link ColumnCache} outlives the step.
  */
 final class StepState {
     final Now now;
@@ -173,7 +173,7 @@ final class StepState {
         return columns(subject).column(replica);
     }
 
-    /** As {@link #column}, without a place in the cache: for a subject that is probably not read again. */
+    /** Like {@link #column}, but does not fill the cache. For subjects that are probably not read again. */
     PnCounter peek(Subject subject, ReplicaId replica) {
         PnVector known = columns.get(subject);
         return (known != null ? known : cache.peek(subject, store)).column(replica);
@@ -235,8 +235,8 @@ final class StepState {
     }
 
     /**
-     * The columns of recently counted subjects. They equal those in the store, because each step's commit comes before the next
-     * step. If a commit fails, the driver throws the replica away, and the cache with it.
+     * The columns of recently counted subjects. They equal those in the store, because each step's commit comes before
+     * the next step. If a commit fails, the driver throws the replica away, and the cache with it.
      */
     static final class ColumnCache {
         private static final int SUBJECTS_MAX = 4_096;

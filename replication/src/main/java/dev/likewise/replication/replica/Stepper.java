@@ -7,7 +7,10 @@ import dev.likewise.replication.store.ShardReader;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** One shard's state machine as its driver sees it: a {@link Replica}, or what a test or the simulator puts around one. */
+/**
+ * A {@link Replica} as its driver sees it. The simulator wraps replicas to check each step, and tests wrap them to
+ * inject failures and long work.
+ */
 public interface Stepper extends AutoCloseable {
     /** See {@link Replica#view}. */
     ShardView view();
@@ -19,11 +22,11 @@ public interface Stepper extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** Makes the state machine of one shard from what the store has. */
+    /** Loads the replica of one shard from the store. */
     interface Factory {
         Stepper make(int shard, MemberTable members, ShardReader store);
 
-        /** Replicas as they are; {@code beginning} is asked each time that they are made. */
+        /** Creates plain replicas. Calls {@code beginning} again for each one. */
         static Factory replicas(ReplicaSettings settings, ReplicaId self, Supplier<Beginning> beginning) {
             return (shard, members, store) -> new Replica(settings, self, shard, members, store, beginning.get());
         }

@@ -9,10 +9,11 @@ import dev.likewise.replication.wire.RecordReader;
 import java.util.List;
 
 /**
- * Erases the beginning of each origin's log: records that all active members have, and records beyond the limits of size and
- * age.
+ * Erases the beginning of each origin's log: records that all active members have, and records beyond the limits of
+ * size and age.
  *
- * <p>Invariant: an own record that no other active member has is never erased. Own records also stay for consumers of events.
+ * <p>Invariant: an own record that no other active member has is never erased. Own records also stay for consumers of
+ * events.
  */
 final class Trimming {
     private final ReplicaId self;
@@ -38,7 +39,7 @@ final class Trimming {
         this.rollbacks = rollbacks;
     }
 
-    /** Trims all logs, once a pause. */
+    /** Trims all logs if the pause is over. */
     void tick(StepState step) {
         if (step.now.ticks() < dueAt) {
             return;
@@ -88,7 +89,9 @@ final class Trimming {
             this.wallMicros = wallMicros;
         }
 
-        /** The number of the last record beyond one of two limits; the number before the first record if there is none. */
+        /**
+         * The number of the last record beyond one of two limits; the number before the first record if there is none.
+         */
         private long beyond(long bytes, long millis) {
             return Math.max(beyondBytes(bytes), beyondAge(millis));
         }

@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.NavigableMap;
 
 /**
- * Everything that one step changes in one shard: all of it is written, or none.
+ * All changes of one step in one shard. The store writes them atomically.
  *
  * @param shard the shard's number
- * @param registers registers replaced, each key once
- * @param columns columns to be written, absolute
- * @param records log records to be kept, own and applied, in order
- * @param trims for some origins the number of the last record to be erased, with all before it
- * @param stage changes of the snapshot that is on its way in, in order
- * @param memberRows rows of members' lists made anew, each once, after those that follow from {@code registers}
- * @param state the shard's small state after the step
+ * @param registers the replaced registers, each key once
+ * @param columns the changed columns, as absolute values
+ * @param records new log records of all origins, in order
+ * @param trims for some origins, the number of the record up to which the log is erased
+ * @param stage changes of the staged snapshot, in order
+ * @param memberRows repaired rows of members' lists, each once; written after the rows derived from {@code registers}
+ * @param state the shard's state after the step
  */
 public record Commit(
         int shard,
@@ -30,7 +30,7 @@ public record Commit(
         List<MemberRowWrite> memberRows,
         ShardState state) {
 
-    /** A commit that makes no rows anew. */
+    /** A commit without repaired rows. */
     public Commit(
             int shard,
             List<RegisterWrite> registers,
@@ -53,18 +53,17 @@ public record Commit(
     }
 
     /**
-     * One register replaced. A store finds in {@code before} which derived rows (a member's list, the tombstone queue) it has
-     * to drop.
+     * Replaces one register.
      *
      * @param key the register's key
-     * @param before what the store holds now
-     * @param after what it is to hold; {@link StoredRegister#NONE} erases
+     * @param before the stored register; it tells the store which row of a member's list or of the purge queue to erase
+     * @param after the new register; {@link StoredRegister#NONE} erases the key
      */
     public record RegisterWrite(RegisterKey key, StoredRegister before, StoredRegister after) {}
 
-    /** One change of the snapshot that a shard stages; its chunks are numbered from 0, where the receiver keeps its notes. */
+    /** One change of a staged snapshot. Chunk 0 holds the receiver's notes. */
     public sealed interface StageWrite {
-        /** Which snapshot. */
+        /** The id of the snapshot. */
         long id();
 
         /**
@@ -72,19 +71,18 @@ public record Commit(
          *
          * @param content shared, never to be changed
          */
-        @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+        @SuppressWarnings("ArrayRecordComponent") // never compared
         record Put(long id, int chunk, byte[] content) implements StageWrite {}
 
-        /** Erases the chunks {@code first} to {@code last}, those that are there. */
+        /** Erases the chunks {@code first} to {@code last}, inclusive. Some may be missing. */
         record Erase(long id, int first, int last) implements StageWrite {}
     }
 
     /**
-     * One derived row made anew, whatever the store holds there: for rows that an audit found wrong. All other rows are
-     * derived from {@link RegisterWrite} by the store itself.
+     * Repairs a row of a member's list after an audit. The store derives all other rows from {@link RegisterWrite}.
      *
-     * @param row which
-     * @param there whether it is to be there
+     * @param row the row
+     * @param there true to write the row, false to erase it
      */
     public record MemberRowWrite(MemberRow row, boolean there) {}
 }

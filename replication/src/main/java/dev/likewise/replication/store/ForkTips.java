@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Places in logs, of each log some. Of logs that have forked: the ends of all branches whose content is in a shard. Where
- * two shards have the same tips, they have the same of that log, whichever branch each of them had first. Immutable.
+ * A set of log positions for each origin. For a forked log these are the tips: the ends of all branches that a shard
+ * contains. Two shards with the same tips have the same data of that log. {@link ShardState#unproven} uses this type
+ * for possible tips. Immutable.
  */
 public final class ForkTips {
     /** No log has forked. */
@@ -27,7 +28,7 @@ public final class ForkTips {
         this.tips = tips;
     }
 
-    /** Those whose logs have forked. */
+    /** The origins that have tips. */
     public Set<ReplicaId> origins() {
         return Collections.unmodifiableSet(tips.keySet());
     }
@@ -36,17 +37,17 @@ public final class ForkTips {
         return tips.containsKey(origin);
     }
 
-    /** The ends of an origin's branches that are here; none if its log has not forked. */
+    /** The tips of an origin; empty if its log has not forked. */
     public NavigableSet<LogPosition> of(ReplicaId origin) {
         return Collections.unmodifiableNavigableSet(tips.getOrDefault(origin, new TreeSet<>(ORDER)));
     }
 
-    /** The one that V names, everywhere the same. */
+    /** The highest tip, which the applied vector names. All nodes choose the same one. */
     public LogPosition top(ReplicaId origin) {
         return tips.get(origin).last();
     }
 
-    /** These, with one more of an origin. */
+    /** A copy with one more tip. */
     public ForkTips with(ReplicaId origin, LogPosition tip) {
         NavigableSet<LogPosition> all = new TreeSet<>(ORDER);
         all.addAll(of(origin));
@@ -54,7 +55,7 @@ public final class ForkTips {
         return replaced(origin, all);
     }
 
-    /** These, with no more than so many of an origin: those that are furthest. */
+    /** A copy that keeps only the {@code most} highest tips of an origin. */
     public ForkTips atMost(int most, ReplicaId origin) {
         NavigableSet<LogPosition> all = new TreeSet<>(ORDER);
         all.addAll(of(origin));
@@ -64,7 +65,7 @@ public final class ForkTips {
         return all.isEmpty() ? this : replaced(origin, all);
     }
 
-    /** These, without those of an origin. */
+    /** A copy without the tips of an origin. */
     public ForkTips without(ReplicaId origin) {
         NavigableMap<ReplicaId, NavigableSet<LogPosition>> less = new TreeMap<>(tips);
         less.remove(origin);
@@ -77,7 +78,7 @@ public final class ForkTips {
         return new ForkTips(more);
     }
 
-    /** All of both. */
+    /** The union. */
     public static ForkTips merge(ForkTips a, ForkTips b) {
         ForkTips merged = a;
         for (ReplicaId origin : b.origins()) {

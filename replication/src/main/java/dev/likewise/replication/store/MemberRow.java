@@ -7,12 +7,12 @@ import dev.likewise.crdt.Subject;
 import java.util.Comparator;
 
 /**
- * A derived row: one thing that a member likes. There is one for each present register and none else. Sorted by member,
- * relation, then newest first.
+ * A row of a member's list, such as one post that a user likes. Exactly the present registers have a row. Rows sort by
+ * member, then by relation, then newest first.
  *
- * @param member who
- * @param time since when, by the register: a like that is repeated stays where it is
- * @param subject what
+ * @param member for a like, the user
+ * @param time the register's {@code since}, so a repeated like keeps its place
+ * @param subject for a like, the post
  */
 public record MemberRow(String member, HybridTimestamp time, Subject subject) implements Comparable<MemberRow> {
     private static final Comparator<MemberRow> ORDER = Comparator.comparing(MemberRow::member, Ids.UTF8_ORDER)
@@ -20,17 +20,17 @@ public record MemberRow(String member, HybridTimestamp time, Subject subject) im
             .thenComparing(MemberRow::time, Comparator.reverseOrder())
             .thenComparing(MemberRow::subject);
 
-    /** The row of a key whose register is as it is since this time. */
+    /** The row of a register that is present since this time. */
     public static MemberRow of(RegisterKey key, HybridTimestamp time) {
         return new MemberRow(key.member(), time, key.subject());
     }
 
-    /** The key of the register that the row stands for. */
+    /** The key of the row's register. */
     public RegisterKey key() {
         return new RegisterKey(subject, member);
     }
 
-    /** Whether this row is to be there while its key has this register. */
+    /** Whether this row must exist while its key has this register. */
     public boolean follows(StoredRegister stored) {
         return stored.register().present() && stored.register().since().equals(time);
     }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node's store: all its shards and the little that is the node's own.
+ * One node's store: all shards and the member table.
  *
- * <p>Two threads may commit at the same time if they commit different shards. {@link #sync} may be called on a thread of
- * its own while others commit. Whatever a store holds when it is opened is durable.
+ * <p>Two threads may commit different shards at the same time. Another thread may call {@link #sync} meanwhile. All
+ * data in a newly opened store is durable.
  */
 public interface NodeStore extends AutoCloseable {
     /** How many shards there are; fixed when the store was created. */
@@ -25,27 +25,27 @@ public interface NodeStore extends AutoCloseable {
     void commit(List<Commit> commits);
 
     /**
-     * Makes everything durable that was committed before the call. Blocks.
+     * Blocks until all commits that returned before the call are durable.
      *
-     * @throws StoreException if it is not known to be durable; then nothing committed since the last success may be
-     *     acknowledged, and the store must be opened again before the next commit
+     * @throws StoreException if they may not be durable. The caller must not acknowledge any commit since the last
+     *     successful sync, and must open the store again before the next commit.
      */
     void sync();
 
     /**
-     * Some rows of members' lists, of all shards, in their order. Each call sees one moment, and the next call another:
-     * rows that come and go meanwhile may be seen or not. As for errors, as the methods of {@link ShardReader}.
+     * Reads rows of members' lists from all shards, in their order. Each call sees its own moment, so a scan may miss
+     * rows that change between calls. Throws like the methods of {@link ShardReader}.
      *
-     * @param after the row before the first one wanted; empty to begin
-     * @param limit how many at most, at least 1
+     * @param after the last row of the previous call; empty to begin
+     * @param limit the most rows to return, at least 1
      * @return empty at the end
      */
     List<MemberRow> memberRows(Optional<MemberRow> after, int limit);
 
     /**
-     * As {@link #memberRows(Optional, int)}, of one member's list in one relation only, newest first.
+     * Like {@link #memberRows(Optional, int)}, for one member and one relation, newest first.
      *
-     * @param after the row before the first one wanted, of that list; empty to begin
+     * @param after the last row of the previous call for this list; empty to begin
      */
     List<MemberRow> memberRows(String member, int relation, Optional<MemberRow> after, int limit);
 

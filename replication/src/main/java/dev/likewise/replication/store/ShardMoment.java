@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One shard as it was when this was made, whatever is committed later, durable or not. Any thread, one at a time; it costs
- * the store something to keep, so close it. All methods throw as those of {@link ShardReader}.
+ * A frozen view of one shard. It includes commits that are not durable yet, and no later ones. Any thread may use it,
+ * but only one at a time. It holds resources of the store, so the caller must close it. All methods throw like those of
+ * {@link ShardReader}.
  */
 public interface ShardMoment extends AutoCloseable {
-    /** The shard's small state. */
+    /** The shard's state. */
     ShardState state();
 
     /** All columns of one subject; {@link PnVector#EMPTY} if it has none. */
@@ -49,16 +50,16 @@ public interface ShardMoment extends AutoCloseable {
     /** The registers of some keys, in the order of the keys; {@link StoredRegister#NONE} for those that have none. */
     List<StoredRegister> registers(List<RegisterKey> keys);
 
-    /** Which of these rows of members' lists are there. */
+    /** Returns those of the given rows that exist. */
     Set<MemberRow> memberRows(Collection<MemberRow> rows);
 
-    /** Frees it. Closing twice does nothing; closing the store closes it too. */
+    /** Frees the view. Closing twice does nothing. Closing the store also closes the view. */
     @Override
     void close();
 
     /** All columns of one subject. */
     record SubjectColumns(Subject subject, PnVector columns) {}
 
-    /** A register and where it stands. */
+    /** A register and its key. */
     record KeyedRegister(RegisterKey key, StoredRegister stored) {}
 }

@@ -10,18 +10,20 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Reads one shard of a store. All methods may be called from any thread at any time, may block for a disk read, and see
- * every commit that returned before they were called, durable or not. All throw {@link StoreException} if the disk fails
- * and {@link IllegalStateException} after the store was closed; neither leaves anything half done.
+ * Reads one shard of a store. Thread-safe. Each method may block on the disk, and sees all commits that returned before
+ * the call, durable or not.
+ *
+ * <p>Methods throw {@link StoreException} if the disk fails, and {@link IllegalStateException} if the store is closed.
+ * A failed call changes nothing.
  */
 public interface ShardReader {
-    /** The shard's small state; {@link ShardState#EMPTY} in a new store. */
+    /** The shard's state; {@link ShardState#EMPTY} in a new store. */
     ShardState state();
 
     /** The registers of some keys, in the order of the keys; {@link StoredRegister#NONE} for those that have none. */
     List<StoredRegister> registers(List<RegisterKey> keys);
 
-    /** One register, without waiting for a disk: {@code null} if it may be there only. */
+    /** Reads one register without blocking. Returns {@code null} if the answer needs the disk. */
     default StoredRegister registerInMemory(RegisterKey key) {
         return registers(List.of(key)).get(0);
     }
@@ -45,72 +47,72 @@ public interface ShardReader {
      */
     void forEachRegister(BiConsumer<RegisterKey, StoredRegister> visitor);
 
-    /** As {@link #forEachRegister}, of one subject only. */
+    /** Like {@link #forEachRegister}, for one subject. */
     void forEachRegisterOf(Subject subject, BiConsumer<RegisterKey, StoredRegister> visitor);
 
     /**
      * The present members of a subject in the order of their ids, at one moment.
      *
-     * @param after the id before the first one wanted, "" to begin
-     * @param limit how many at most, at least 1; reads no further than that, but for tombstones on the way
+     * @param after the last id of the previous call; "" to begin
+     * @param limit the most members to return, at least 1; the store reads only these and the tombstones between them
      */
     List<PresentMember> presentMembers(Subject subject, String after, int limit);
 
-    /** One member of a subject, and when it became one. */
+    /** A present member and its register. */
     record PresentMember(String member, Register register) {}
 
-    /** What there is of one origin's log. */
+    /** The start and size of one origin's stored log. */
     LogExtent logExtent(ReplicaId origin);
 
     /**
-     * Tombstones by where they came from, in the order of records and keys.
+     * Reads the purge queue of one origin, in the order of records and keys.
      *
-     * @param origin whose log carried them
-     * @param after the row before the first one wanted; empty to begin
-     * @param lastSeq the last record to look at
-     * @param limit how many at most, at least 1
+     * @param origin the writer of the tombstones
+     * @param after the last row of the previous call; empty to begin
+     * @param lastSeq the last record to include
+     * @param limit the most rows to return, at least 1
      */
     List<Tombstone> tombstones(ReplicaId origin, Optional<Tombstone> after, long lastSeq, int limit);
 
-    /** The snapshot that is on its way in; a shard has one at the most. */
+    /** The staged snapshot. A shard has at most one. */
     Optional<StagedSnapshot> staged();
 
-    /** One chunk of it, {@code null} if it is not there. */
+    /** One chunk of the staged snapshot; {@code null} if it is missing. */
     byte[] stagedChunk(long id, int chunk);
 
-    /** The shard as it is now, to be read later; whoever asks has to close it. */
+    /** Opens a frozen view of the shard. The caller must close it. */
     ShardMoment moment();
 
     /** Visits all subjects that have columns in the order of the subjects, at one moment. */
     void forEachColumns(BiConsumer<Subject, PnVector> visitor);
 
     /**
-     * What a shard holds of one origin's log.
+     * The stored part of one origin's log.
      *
-     * @param firstSeq the number of the first record, 0 if there is none
-     * @param bytes about how much all of it takes; may lag behind by what is not in table files yet
+     * @param firstSeq the number of the first record; 0 if there is none
+     * @param bytes the estimated size; it may omit records that are not in table files yet
      */
     record LogExtent(long firstSeq, long bytes) {
-        /** Nothing. */
+        /** No records. */
         public static final LogExtent NONE = new LogExtent(0, 0);
     }
 
     /**
-     * One row of the purge queue: where a tombstone stands.
+     * One row of the purge queue.
      *
-     * @param seq the number of the record that carried it, in the log of its stamp's replica
-     * @param key where the tombstone stands
+     * @param seq the number of the tombstone's record, in the log of its writer
+     * @param key the key of the tombstone
      */
     record Tombstone(long seq, RegisterKey key) {}
 
     /**
-     * What a shard holds of a snapshot on its way in.
+     * The stored part of a snapshot that the shard is fetching or merging.
      *
-     * @param id which snapshot
+     * @param id the id of the snapshot
      * @param notes chunk 0
-     * @param first the number of the first other chunk that is there, 0 if there is none
-     * @param last the number of the last other chunk that is there, 0 if there is none
+     * @param first the number of the first stored chunk after the notes; 0 if there is none
+     * @param last the number of the last stored chunk; 0 if there are only notes
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record StagedSnapshot(long id, byte[] notes, int first, int last) {}
 }

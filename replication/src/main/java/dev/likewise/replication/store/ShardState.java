@@ -8,17 +8,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The small state of a shard, written whole with each commit that changes it.
+ * The metadata of a shard. A commit that changes it writes all of it.
  *
- * @param applied how much of each origin's log is in the registers and columns (V); the own log's end is the own entry
- * @param purged how much of each origin's log lies behind a purged tombstone (G), chains 0
- * @param horizon the highest time of a tombstone ever purged (H)
- * @param clock at least every timestamp that the shard's clock gave out
- * @param derived retired replicas whose columns are derived from the registers here
- * @param shared the number of the last own record that all other active members were seen to have, with the same chain
- * @param forks what is here of logs that have forked
- * @param unproven places in logs of replicas that are not retired from which a snapshot has lifted V, while nobody could
- *     tell whether they lie on the branch that V names now
+ * @param applied how much of each origin's log is in the registers and columns; the own entry is the end of the own log
+ * @param purged for each origin, the last record of which a tombstone was purged; the chains are 0
+ * @param horizon the largest time of a purged tombstone
+ * @param clock an upper bound of all timestamps that the shard's clock has issued
+ * @param derived the retired replicas whose columns are derived from the registers
+ * @param shared the last own record that all other active members were seen to have, with the same chain
+ * @param forks the tips of forked logs
+ * @param unproven positions in logs of active replicas from which a snapshot moved the applied vector forward; each may
+ *     be on an unknown branch
  */
 public record ShardState(
         VersionVector applied,
@@ -29,11 +29,11 @@ public record ShardState(
         long shared,
         ForkTips forks,
         ForkTips unproven) {
-    /** A shard that nothing has happened in. */
+    /** The state of a new shard. */
     public static final ShardState EMPTY = new ShardState(
             VersionVector.EMPTY, VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Set.of());
 
-    /** A state whose log nobody else knows, and where no log has forked. */
+    /** A state without shared records and without forks. */
     public ShardState(
             VersionVector applied,
             VersionVector purged,
@@ -47,12 +47,12 @@ public record ShardState(
         derived = Collections.unmodifiableSet(new TreeSet<>(derived));
     }
 
-    /** This state with another V and clock. */
+    /** A copy with another applied vector and clock. */
     public ShardState with(VersionVector newApplied, HybridTimestamp newClock) {
         return new ShardState(newApplied, purged, horizon, newClock, derived, shared, forks, unproven);
     }
 
-    /** This state with a tombstone's origin, place and time behind it; nothing goes back. */
+    /** A copy with the purged vector and the horizon raised. Neither goes back. */
     public ShardState withPurged(VersionVector morePurged, HybridTimestamp higherHorizon) {
         return new ShardState(
                 applied,
@@ -65,19 +65,19 @@ public record ShardState(
                 unproven);
     }
 
-    /** This state with the columns of more retired replicas derived; none goes back. */
+    /** A copy with more replicas in {@code derived}. */
     public ShardState withDerived(Set<ReplicaId> more) {
         Set<ReplicaId> all = new TreeSet<>(derived);
         all.addAll(more);
         return new ShardState(applied, purged, horizon, clock, all, shared, forks, unproven);
     }
 
-    /** This state with more of the own log shared with all others; it never goes back. */
+    /** A copy with {@code shared} raised. It never goes back. */
     public ShardState withShared(long more) {
         return new ShardState(applied, purged, horizon, clock, derived, Math.max(shared, more), forks, unproven);
     }
 
-    /** This state with more of logs that have forked, and with another set of places that are not proven. */
+    /** A copy with tips added and the unproven positions replaced. */
     public ShardState withForks(ForkTips more, ForkTips nowUnproven) {
         return new ShardState(
                 applied, purged, horizon, clock, derived, shared, ForkTips.merge(forks, more), nowUnproven);

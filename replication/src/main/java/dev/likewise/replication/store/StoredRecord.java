@@ -18,9 +18,9 @@ public final class StoredRecord {
     private final byte[] bytes;
 
     /**
-     * @param origin whose log it is of
-     * @param seq its number in that log, from 1
-     * @param bytes chain and record
+     * @param origin the replica that wrote the record
+     * @param seq the record's number in the origin's log, from 1
+     * @param bytes the chain and the record
      */
     public StoredRecord(ReplicaId origin, long seq, byte[] bytes) {
         if (seq < 1) {
@@ -43,12 +43,12 @@ public final class StoredRecord {
         return seq;
     }
 
-    /** The chain that this record ends. */
+    /** The chain of the log up to and including this record. */
     public long chain() {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** Where a log is that ends with this record. */
+    /** The log position after this record. */
     public LogPosition position() {
         return new LogPosition(seq, chain());
     }

@@ -10,7 +10,7 @@ import dev.likewise.crdt.Register;
  *     otherwise 0
  */
 public record StoredRegister(Register register, long tombstoneSeq) {
-    /** What an unwritten key reads as; written, it erases the key. */
+    /** The value of an unwritten key. Writing it erases the key. */
     public static final StoredRegister NONE = new StoredRegister(Register.NEVER, 0);
 
     public StoredRegister {
@@ -19,7 +19,7 @@ public record StoredRegister(Register register, long tombstoneSeq) {
         }
     }
 
-    /** A register that a record brought. */
+    /** A register that came with the record {@code seq}. */
     public static StoredRegister of(Register register, long seq) {
         return new StoredRegister(register, register.isTombstone() ? seq : 0);
     }

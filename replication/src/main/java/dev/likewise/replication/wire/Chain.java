@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The chain of a replica's log: the first 8 bytes of SHA-256 over the previous record's chain and the record. Two disks
- * that ever took different taps under one identity differ in their chains from then on.
+ * The hash chain of a log: the first 8 bytes of SHA-256 over the previous chain and the record. If two disks with the
+ * same replica id write different records, their chains differ from then on.
  */
 public final class Chain {
     private Chain() {}
@@ -14,9 +14,8 @@ public final class Chain {
     /**
      * The chain after a record.
      *
-     * @param previous the chain before it, 0 before the first
-     * @param bytes where the record is
-     * @param offset its first byte; it goes to the end
+     * @param previous the chain before the record; 0 for the first record
+     * @param bytes holds the record from {@code offset} to the end
      */
     public static long next(long previous, byte[] bytes, int offset) {
         MessageDigest sha = sha256();

@@ -38,7 +38,7 @@ public final class ChunkBuilder {
         });
     }
 
-    /** About how large the chunk is. */
+    /** The estimated size of the chunk. */
     public int bytes() {
         return bytes;
     }
@@ -76,7 +76,7 @@ public final class ChunkBuilder {
         });
     }
 
-    /** The chunk. */
+    /** Encodes the chunk. */
     public byte[] build() {
         subjects.keySet().forEach(subject -> {
             chunk.addSubjectIds(subject.id());

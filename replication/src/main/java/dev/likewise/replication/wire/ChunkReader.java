@@ -90,18 +90,18 @@ public final class ChunkReader {
             micros = Math.addExact(micros, chunk.getEdgeMicros(i));
             RegisterKey key = new RegisterKey(
                     subjects.get(cell(chunk.getEdgeSubjectsList(), i)), Ids.check("member", chunk.getEdgeMembers(i)));
-            require(seen.add(key), "an edge given twice");
+            require(seen.add(key), "a register given twice");
             registers.add(new DecodedChunk.Row(key, register(i, micros, explicit, since)));
         }
-        require(explicit.isEmpty(), "credits of an edge that does not carry any");
-        require(since.isEmpty(), "a time of an edge that is not there");
+        require(explicit.isEmpty(), "listed credits that belong to no register");
+        require(since.isEmpty(), "a since time that belongs to no register");
         return registers;
     }
 
     private Register register(
             int i, long micros, NavigableMap<Integer, Credits> explicit, NavigableMap<Integer, HybridTimestamp> since) {
         int flags = cell(chunk.getEdgeFlagsList(), i);
-        require((flags & ~FLAGS) == 0, "edge flags that are not known; update this node");
+        require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         ReplicaId replica = replicas.get(cell(chunk.getEdgeReplicasList(), i));
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));
         return Columnar.register(i, flags, new Stamp(time, replica), explicit, since);
@@ -115,14 +115,14 @@ public final class ChunkReader {
      */
     public record DecodedChunk(NavigableMap<Subject, PnVector> columns, List<Row> registers) {
         /**
-         * Checks that the writer of each register is in the vector that the rows stand for.
+         * Checks that the sender has applied records of each register's writer.
          *
-         * @throws IllegalArgumentException if one is not: no replica with that vector can have such a register
+         * @throws IllegalArgumentException if not, because a correct sender cannot have such a register
          */
         public void checkWriters(VersionVector applied) {
             for (Row row : registers) {
                 if (applied.seq(row.register().stamp().replica()) == 0) {
-                    throw new IllegalArgumentException("an edge of a replica that is not in its vector");
+                    throw new IllegalArgumentException("a register whose writer is not in the applied vector");
                 }
             }
         }

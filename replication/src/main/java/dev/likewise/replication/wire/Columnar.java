@@ -14,7 +14,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What records and chunks of snapshots have in common: columns of equal length, left out where they are all zeros. */
+/** The encoding that records and snapshot chunks share: lists of equal length, omitted if they hold only zeros. */
 final class Columnar {
     /** Flag of a row: the register is a tombstone. */
     static final int ABSENT = 1;
@@ -31,7 +31,7 @@ final class Columnar {
         return column.stream().allMatch(value -> value == 0);
     }
 
-    /** A cell of a column that is left out where it would be all zeros. */
+    /** Reads a cell. An omitted list reads as zeros. */
     static int cell(List<Integer> column, int i) {
         return column.isEmpty() ? 0 : column.get(i);
     }
@@ -69,17 +69,19 @@ final class Columnar {
         return subjects;
     }
 
-    /** Since when registers are as they are, of those where that is not their stamp's time. */
+    /** Reads {@link Register#since} for the rows in which it differs from the stamp's time. */
     static NavigableMap<Integer, HybridTimestamp> since(List<Integer> registers, List<Long> times) {
         requireLength("since_times", times.size(), registers.size(), false);
         NavigableMap<Integer, HybridTimestamp> since = new TreeMap<>();
         for (int i = 0; i < registers.size(); i++) {
-            require(since.put(registers.get(i), new HybridTimestamp(times.get(i))) == null, "an edge since two times");
+            require(
+                    since.put(registers.get(i), new HybridTimestamp(times.get(i))) == null,
+                    "two since times for one register");
         }
         return since;
     }
 
-    /** Credits that are not the plain ones, by register. */
+    /** Reads the listed credits, by row. */
     static NavigableMap<Integer, Credits> credits(
             List<Integer> registers, List<Integer> replicas, List<Integer> amounts, List<ReplicaId> names) {
         int n = registers.size();
@@ -91,7 +93,7 @@ final class Columnar {
             ReplicaId replica = names.get(replicas.get(i));
             Credits before = credits.getOrDefault(register, Credits.NONE);
             require(before.of(replica) == 0 && amounts.get(i) != 0, "a credit given twice, or of zero");
-            require(before.size() < RecordBuilder.CREDITS_MAX, "more credits than an edge may carry");
+            require(before.size() < RecordBuilder.CREDITS_MAX, "more credits than a register may carry");
             credits.put(register, before.plus(replica, amounts.get(i)));
         }
         return credits;

@@ -34,8 +34,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Turns messages of shards and the values in reports into frames, and back. What cannot be read is an {@link
- * IllegalArgumentException} with a sentence.
+ * Converts messages and the values of reports to protobuf frames and back. Malformed input throws an
+ * {@link IllegalArgumentException} that says what is wrong.
  */
 public final class Frames {
     private static final int ADDRESSES_MAX = 64;
@@ -141,7 +141,7 @@ public final class Frames {
     /** A message for one shard. */
     public record ForShard(int shard, Message message) {}
 
-    /** The message for a shard in a frame; empty if the frame is of another kind, or of one of a later version. */
+    /** Decodes a shard's message. Empty if the frame is for the link itself, or has an unknown kind. */
     public static Optional<ForShard> forShard(Frame frame) {
         return Optional.ofNullable(
                 switch (frame.getKindCase()) {
@@ -162,14 +162,13 @@ public final class Frames {
                 });
     }
 
-    /** The last frame of whoever ends a link on purpose. */
+    /** The last frame of a node that closes a link on purpose. */
     public static Frame refusal(Refusal.Code code, String reason) {
         return Frame.newBuilder()
                 .setRefusal(Refusal.newBuilder().setCode(code).setReason(reason))
                 .build();
     }
 
-    /** What a shard gets of a frame with records. */
     static Message.Records message(Records frame) {
         if (frame.getFirstSeq() < 1) {
             throw new IllegalArgumentException("records from " + frame.getFirstSeq() + " (expected: >= 1)");
@@ -185,12 +184,10 @@ public final class Frames {
         return new Message.Records(ReplicaId.parse(frame.getOrigin()), frame.getFirstSeq(), records);
     }
 
-    /** What a shard gets of an acknowledgement. */
     static Message.Ack message(Ack frame) {
         return new Message.Ack(vector(frame.getAppliedList()));
     }
 
-    /** What a shard gets of a pull. */
     static Message.Pull message(Pull frame) {
         if (frame.getAfterSeq() < 0) {
             throw new IllegalArgumentException("pull after " + frame.getAfterSeq() + " (expected: >= 0)");
@@ -198,7 +195,6 @@ public final class Frames {
         return new Message.Pull(ReplicaId.parse(frame.getOrigin()), frame.getAfterSeq());
     }
 
-    /** What a shard gets where a log does not go back far enough. */
     static Message.Trimmed message(Trimmed frame) {
         if (frame.getFirstSeq() < 1) {
             throw new IllegalArgumentException("trimmed to " + frame.getFirstSeq() + " (expected: >= 1)");
@@ -206,12 +202,10 @@ public final class Frames {
         return new Message.Trimmed(ReplicaId.parse(frame.getOrigin()), frame.getFirstSeq());
     }
 
-    /** What a shard gets where a peer wants a chunk. */
     static Message.SnapshotPull message(SnapshotPull frame) {
         return new Message.SnapshotPull(frame.getId(), chunk(frame.getChunk()));
     }
 
-    /** What a shard gets of a snapshot. */
     static Message.SnapshotPart message(SnapshotPart frame) {
         byte[] content = content(frame.getContent());
         return new Message.SnapshotPart(frame.getId(), chunk(frame.getChunk()), frame.getLast(), content);
@@ -232,7 +226,6 @@ public final class Frames {
         return content.toByteArray();
     }
 
-    /** What a shard gets where a snapshot is not served. */
     static Message.SnapshotGone message(SnapshotGone frame) {
         return new Message.SnapshotGone(frame.getId());
     }
@@ -270,12 +263,10 @@ public final class Frames {
         return new Message.CountLane(new LogPosition(frame.getSeq(), frame.getChain()), columns);
     }
 
-    /** What a shard gets of a digest. */
     static Message.Digest message(Digest frame) {
         return new Message.Digest(vector(frame.getAppliedList()), List.copyOf(frame.getBucketsList()));
     }
 
-    /** What a shard gets of a bucket. */
     static Message.DigestRows message(DigestRows frame) {
         if (frame.getBucket() < 0) {
             throw new IllegalArgumentException("bucket " + frame.getBucket() + " (expected: >= 0)");
@@ -284,7 +275,7 @@ public final class Frames {
         return new Message.DigestRows(frame.getBucket(), frame.getWants(), frame.getLast(), content);
     }
 
-    /** A vector as it stands in a frame. */
+    /** Encodes a vector. */
     public static List<Position> positions(VersionVector vector) {
         List<Position> positions = new ArrayList<>();
         vector.asMap()
@@ -296,7 +287,7 @@ public final class Frames {
         return positions;
     }
 
-    /** A vector, or part of one, out of a frame. */
+    /** Decodes a vector, or the changed part of one. */
     public static VersionVector vector(List<Position> positions) {
         NavigableMap<ReplicaId, LogPosition> vector = new TreeMap<>();
         positions.forEach(position -> vector.put(
@@ -304,7 +295,7 @@ public final class Frames {
         return VersionVector.of(vector);
     }
 
-    /** Places in logs, for a frame. */
+    /** Encodes tips. */
     public static List<Position> tips(ForkTips forks) {
         List<Position> positions = new ArrayList<>();
         for (ReplicaId origin : forks.origins()) {
@@ -313,7 +304,7 @@ public final class Frames {
         return positions;
     }
 
-    /** Places in logs, out of a frame. */
+    /** Decodes tips. */
     public static ForkTips tips(List<Position> positions) {
         ForkTips tips = ForkTips.NONE;
         for (Position position : positions) {
@@ -323,7 +314,7 @@ public final class Frames {
         return tips;
     }
 
-    /** One member as it stands in a report. */
+    /** Encodes a member. */
     public static MemberEntry entry(ReplicaId replica, Member member) {
         return MemberEntry.newBuilder()
                 .setReplica(replica.toString())
@@ -349,7 +340,7 @@ public final class Frames {
         return merged;
     }
 
-    /** They will be dialled, so there may not be too many, and each must look like one. */
+    /** Checks the number and form of a member's addresses, because this node will dial them. */
     private static List<String> addresses(List<String> said) {
         if (said.size() > ADDRESSES_MAX) {
             throw new IllegalArgumentException(

@@ -18,18 +18,18 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Collects what one record of one replica's log says and encodes it once. See {@code record.proto} for the columns. */
+/** Collects the content of one log record and encodes it once. {@code record.proto} describes the format. */
 public final class RecordBuilder {
     /** The format that is written. */
     static final int VERSION = 1;
 
-    /** How many replicas' credits one register may carry; whoever takes a tap or reads a record refuses more. */
+    /** The most replicas with credits in one register. Taps and records that exceed it are refused. */
     public static final int CREDITS_MAX = 256;
 
     /** No tap and no correction makes {@link #bytes} grow by more than this. */
     public static final int ROW_BYTES_MAX = 1 << 15;
 
-    // What each part takes at most, beside the texts in it: tags, lengths, every number as long as it can be.
+    // Upper bounds for each part without its texts: tags, lengths, and all numbers at their longest.
     private static final int FRAME_BYTES = 128;
     private static final int ROW_BYTES = 24;
     private static final int SUBJECT_BYTES = 32;
@@ -42,7 +42,7 @@ public final class RecordBuilder {
     private long previousMicros;
     private int bytes = FRAME_BYTES;
 
-    /** A record of this replica's log. */
+    /** Begins a record of the origin's log. */
     public RecordBuilder(ReplicaId origin) {
         this.origin = origin;
     }
@@ -79,7 +79,7 @@ public final class RecordBuilder {
         });
     }
 
-    /** Adds a move of the origin's column without a tap. */
+    /** Adds a correction: a change of the origin's column without a tap. */
     public void correction(RegisterKey key, int delta) {
         record.addCorrectionMembers(key.member());
         record.addCorrectionSubjects(indexOf(key.subject()));
@@ -92,7 +92,7 @@ public final class RecordBuilder {
         return subjects.isEmpty();
     }
 
-    /** How large the record will be at most, chain included, in bytes; never below its real size. */
+    /** An upper bound of the record's size, including the chain. */
     public int bytes() {
         return bytes;
     }

@@ -78,15 +78,15 @@ public final class RecordReader {
             micros = Math.addExact(micros, record.getEdgeMicros(i));
             taps.add(readTap(i, micros, explicit, since));
         }
-        require(explicit.isEmpty(), "credits of an edge that does not carry any");
-        require(since.isEmpty(), "a time of an edge that is not there");
+        require(explicit.isEmpty(), "listed credits that belong to no register");
+        require(since.isEmpty(), "a since time that belongs to no register");
         return taps;
     }
 
     private DecodedRecord.Tap readTap(
             int i, long micros, Map<Integer, Credits> explicit, Map<Integer, HybridTimestamp> since) {
         int flags = cell(record.getEdgeFlagsList(), i);
-        require((flags & ~FLAGS) == 0, "edge flags that are not known; update this node");
+        require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
         Register register = Columnar.register(i, flags, new Stamp(time, origin), explicit, since);
         return new DecodedRecord.Tap(
@@ -133,12 +133,12 @@ public final class RecordReader {
     }
 
     /**
-     * A log record that was read.
+     * A decoded log record.
      *
-     * @param committedAt the origin's clock when it was made
-     * @param taps the origin's local taps, in order
-     * @param columns the origin's columns after the record, of the subjects where it changed
-     * @param corrections where the origin moved its column without a tap
+     * @param committedAt the origin's clock when it made the record
+     * @param taps the origin's taps, in order
+     * @param columns the origin's changed columns, with their values after the record
+     * @param corrections the changes of these columns that remote registers caused
      */
     public record DecodedRecord(
             HybridTimestamp committedAt,
@@ -146,10 +146,10 @@ public final class RecordReader {
             Map<Subject, PnCounter> columns,
             List<Correction> corrections) {
 
-        /** One tap as a register; {@code changed} if it changed presence where it was taken. */
+        /** One tap. {@code changed} says whether it changed the presence at its origin. */
         public record Tap(RegisterKey key, Register register, boolean changed) {}
 
-        /** The origin's credit for a key moved by {@code delta}, not 0, as another's register replaced one. */
+        /** A remote register has changed the origin's credit for a key by {@code delta}, which is never 0. */
         public record Correction(RegisterKey key, int delta) {}
     }
 }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads of a log record only whose columns it moves, and steps over the rest, which is nearly all of it: members, stamps
- * and credits. For whoever has to look through a long log.
+ * Reads single fields of log records and skips the rest, which is much cheaper than {@link RecordReader}. The count
+ * lane scans long logs this way, and metrics count registers. The static methods are thread-safe.
  */
 public final class RecordScan {
     private static final int MEMBER_TAG =
@@ -28,9 +28,9 @@ public final class RecordScan {
     private RecordScan() {}
 
     /**
-     * The subjects whose column of the origin the record moves.
+     * The subjects for which a record changes its origin's column.
      *
-     * @throws IllegalArgumentException if it cannot be read; the message says why
+     * @throws IllegalArgumentException if the record cannot be read; the message says why
      */
     public static Set<Subject> movedSubjects(StoredRecord stored) {
         try {
@@ -55,7 +55,7 @@ public final class RecordScan {
         }
     }
 
-    /** A column of numbers, packed as every version of the builder has written them. */
+    /** Reads a list of numbers. All versions of the builder write such lists packed. */
     private static void readCells(CodedInputStream in, List<Integer> cells) throws IOException {
         int outer = in.pushLimit(in.readRawVarint32());
         while (!in.isAtEnd()) {
@@ -83,7 +83,7 @@ public final class RecordScan {
         return moved;
     }
 
-    /** The registers in all records of a frame; those of a record that cannot be read count up to where it breaks off. */
+    /** Counts the registers in all records of a frame. A malformed record counts up to its error. */
     public static int countRegisters(Records frame) {
         int registers = 0;
         for (ByteString stored : frame.getRecordsList()) {
@@ -103,7 +103,7 @@ public final class RecordScan {
                 }
             }
         } catch (IOException e) {
-            // Whoever takes it in says what is wrong with it.
+            // The replica reports the error when it applies the record.
             return registers;
         }
         return registers;

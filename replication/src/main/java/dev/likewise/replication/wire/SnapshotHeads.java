@@ -12,12 +12,12 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
 import java.util.Set;
 
-/** The first chunk of a snapshot. */
+/** Encodes the chunks of a snapshot that have no rows: the head (chunk 1) and the receiver's notes (chunk 0). */
 public final class SnapshotHeads {
     private static final int VERSION = 1;
     private static final int NOTES_VERSION = 1;
 
-    /** What it says: who there is, and V, G, H, the clock and the forks that the rest stands for. */
+    /** The source's members, and its {@link ShardState} at the moment of the snapshot. */
     public record Head(
             MemberTable members,
             VersionVector applied,
@@ -29,7 +29,7 @@ public final class SnapshotHeads {
 
     private SnapshotHeads() {}
 
-    /** Encodes it. */
+    /** Encodes the head for a shard's state. */
     public static byte[] write(MemberTable members, ShardState state) {
         SnapshotHead.Builder head = SnapshotHead.newBuilder()
                 .setVersion(VERSION)
@@ -42,7 +42,7 @@ public final class SnapshotHeads {
         return head.build().toByteArray();
     }
 
-    /** Encodes again what was read. */
+    /** Encodes a received head again. */
     public static byte[] write(Head head) {
         return write(
                 head.members(),
@@ -51,7 +51,7 @@ public final class SnapshotHeads {
     }
 
     /**
-     * Reads it.
+     * Decodes a head.
      *
      * @throws IllegalArgumentException if it cannot be read; the message says why
      */
@@ -76,20 +76,20 @@ public final class SnapshotHeads {
     }
 
     /**
-     * What the receiver of a snapshot keeps beside its chunks.
+     * The notes that the receiver stores beside the chunks, to continue after a restart.
      *
-     * @param source whom it comes from
-     * @param lastChunk the number of the last chunk once all are there, until then 0
-     * @param head the content of the first chunk once all are there, until then empty
+     * @param source the peer that serves the snapshot
+     * @param lastChunk the number of the last chunk; 0 until all chunks are staged
+     * @param head the content of the first chunk; empty until all chunks are staged
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     public record StageNotes(ReplicaId source, int lastChunk, byte[] head) {
-        /** Notes of a snapshot that was asked for. */
+        /** The notes at the first request. */
         public static StageNotes asked(ReplicaId source) {
             return new StageNotes(source, 0, new byte[0]);
         }
 
-        /** Notes of one whose chunks are all there. */
+        /** The notes when all chunks are staged. */
         public StageNotes complete(int last, byte[] firstChunk) {
             return new StageNotes(source, last, firstChunk);
         }
@@ -98,7 +98,7 @@ public final class SnapshotHeads {
             return lastChunk > 0;
         }
 
-        /** Encodes them. */
+        /** Encodes the notes. */
         public byte[] toBytes() {
             return dev.likewise.replication.proto.StageNotes.newBuilder()
                     .setVersion(NOTES_VERSION)
@@ -110,9 +110,9 @@ public final class SnapshotHeads {
         }
 
         /**
-         * Reads them.
+         * Decodes notes.
          *
-         * @throws StoreException if they cannot be read: this node has written them itself
+         * @throws StoreException if they cannot be read; this node wrote them, so its store is damaged
          */
         public static StageNotes read(byte[] bytes) {
             try {

@@ -1,2 +1,2 @@
-/** Log records and frames as bytes: the only place that knows the protobuf messages of {@code proto}. */
+/** Encodes and decodes log records, snapshots and messages. The formats are in {@code src/main/protobuf}. */
 package dev.likewise.replication.wire;

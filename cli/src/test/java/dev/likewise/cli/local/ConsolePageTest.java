@@ -268,11 +268,11 @@ class ConsolePageTest {
         browser.click(".card .heart");
         browser.awaitTrue(COUNTS + " === '1 1 1'");
 
-        browser.click(".ledger .row button");
+        browser.click(".columns .row button");
 
         browser.awaitTrue(
-                "document.querySelector('.ledger [role=status]').textContent.startsWith('us, eu, ap: 1\u00a0edge in ')"
-                        + " && document.querySelector('.ledger [role=status]').textContent.endsWith('no drift')");
+                "document.querySelector('.columns [role=status]').textContent.startsWith('us, eu, ap: 1\u00a0edge in ')"
+                        + " && document.querySelector('.columns [role=status]').textContent.endsWith('no drift')");
     }
 
     @Test

@@ -25,7 +25,7 @@ enum Console {
 
     /** All but the page itself. */
     static final List<String> FILES = List.of(
-            "book.js",
+            "columns.js",
             "console.css",
             "control.js",
             "development.js",
@@ -35,7 +35,6 @@ enum Console {
             "health.js",
             "hot.js",
             "icon.svg",
-            "ledger.js",
             "links.js",
             "look.js",
             "main.js",
@@ -52,6 +51,7 @@ enum Console {
             "stage.js",
             "state.js",
             "tabs.js",
+            "taps.js",
             "timeline.js",
             "verdict.js",
             "wires.js",

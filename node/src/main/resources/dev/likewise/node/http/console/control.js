@@ -1,5 +1,5 @@
 // Actions on nodes: taps and faults. Each action reports its command for the line at the bottom of the page.
-import { bookOf } from "./book.js";
+import { tapLogOf } from "./taps.js";
 import { curl, id, quoted } from "./net.js";
 import { look } from "./look.js";
 import { changed, model, node } from "./state.js";
@@ -69,10 +69,10 @@ export async function tap(region, post, user, like) {
   const path = `/v1/posts/${id(post)}/likes`;
   try {
     const answer = await node[region].call(like ? "POST" : "DELETE", path, { user });
-    bookOf(post).acknowledged(user, like, answer);
+    tapLogOf(post).acknowledged(user, like, answer);
     return answer;
   } catch (problem) {
-    bookOf(post).failed(problem);
+    tapLogOf(post).failed(problem);
     throw problem;
   }
 }

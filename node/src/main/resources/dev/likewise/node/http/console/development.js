@@ -4,7 +4,7 @@ import { onDone } from "./control.js";
 import { start } from "./look.js";
 import { changed, choose, model, onChange } from "./state.js";
 import { makeExplain, showExplain } from "./explain.js";
-import { makeLedger, showLedger } from "./ledger.js";
+import { makeColumns, showColumns } from "./columns.js";
 import { makeRain, showRain } from "./rain.js";
 import { makeScenarios } from "./scenarios.js";
 import { makeStage, showStage } from "./stage.js";
@@ -58,14 +58,14 @@ export async function begin() {
     (tab) => choose({ tab }),
   );
   const panel = h("section", { className: "tools", ariaLabel: "Tools" }, ...elements);
-  document.body.append(makeVerdict(), h("main", {}, makeStage(), makeTimeline(), makeLedger(), panel), foot());
+  document.body.append(makeVerdict(), h("main", {}, makeStage(), makeTimeline(), makeColumns(), panel), foot());
   addEventListener("keydown", onKey);
   onChange((now) => {
     show(model.tab);
     showExplain();
     showVerdict(now);
     showStage(now);
-    showLedger(now);
+    showColumns(now);
     showTimeline();
     showRain();
   });

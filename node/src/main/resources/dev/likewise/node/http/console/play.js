@@ -1,5 +1,5 @@
 // One run of a scenario: its actions and its verdict.
-import { bookOf } from "./book.js";
+import { tapLogOf } from "./taps.js";
 import { healRegion, restore, tap } from "./control.js";
 import { h } from "./dom.js";
 import { look } from "./look.js";
@@ -17,7 +17,7 @@ export class Stopped extends Error {}
 export class Play {
   constructor(scenario, list) {
     this.post = `lab-${scenario.name}-${Date.now().toString(36)}`;
-    this.book = bookOf(this.post);
+    this.tapLog = tapLogOf(this.post);
     this.list = list;
     this.first = model.regions[0];
     this.last = model.regions.at(-1);
@@ -116,7 +116,7 @@ export class Play {
         this.check();
         const vectors = await this.vectors();
         const same = new Set(vectors.map((vector) => JSON.stringify(vector.regions))).size === 1;
-        if (same && vectors[0].count === this.book.likers().size) break;
+        if (same && vectors[0].count === this.tapLog.likers().size) break;
         if (Date.now() - begun > AGREE_MS_MAX) throw new Error("not within 30 s");
         await new Promise((go) => setTimeout(go, 60));
       }
@@ -138,7 +138,7 @@ export class Play {
 
   /** Compares the count and the likers of every region with this page's taps. */
   async judge() {
-    const expected = this.book.likers();
+    const expected = this.tapLog.likers();
     const vectors = await this.vectors();
     const lists = await Promise.all(model.regions.map((region) => membersOf(region, this.post, MEMBERS_MAX)));
     const rows = model.regions.map((region, i) => {
@@ -151,8 +151,8 @@ export class Play {
       right: rows.every((row) => row.count === expected.size && row.wrong === 0),
       expected: expected.size,
       rows,
-      plain: expected.size + this.book.plainError(),
-      corrections: moved - this.book.transitions,
+      plain: expected.size + this.tapLog.plainError(),
+      corrections: moved - this.tapLog.transitions,
     };
   }
 

@@ -1,5 +1,5 @@
 // Sends taps of invented people to the current post, at a chosen rate.
-import { bookOf } from "./book.js";
+import { tapLogOf } from "./taps.js";
 import { tap } from "./control.js";
 import { h, number, plural, text } from "./dom.js";
 import { changed, model } from "./state.js";
@@ -82,12 +82,12 @@ function drop() {
 }
 
 export function showRain() {
-  const book = bookOf(model.post);
-  const lost = book.refused + book.unknown;
+  const tapLog = tapLogOf(model.post);
+  const lost = tapLog.refused + tapLog.unknown;
   text(
     said,
-    book.taps === 0 && lost === 0
+    tapLog.taps === 0 && lost === 0
       ? `The taps go to ${model.post}, from ${PEOPLE} people named rain-0 and so on.`
-      : `${plural(book.taps, "tap")} on ${model.post} acknowledged by this page, ${number(book.refused)} refused, ${number(book.unknown)} unanswered.${failed ? " Last: " + failed : ""}`,
+      : `${plural(tapLog.taps, "tap")} on ${model.post} acknowledged by this page, ${number(tapLog.refused)} refused, ${number(tapLog.unknown)} unanswered.${failed ? " Last: " + failed : ""}`,
   );
 }

@@ -95,7 +95,7 @@ export function advice(page) {
 export async function begin() {
   const text = await load();
   document.title = "Likewise runbooks";
-  document.body.append(h("main", { className: "book" }, h("article", {}, ...render(text.split("\n")))));
+  document.body.append(h("main", { className: "runbooks" }, h("article", {}, ...render(text.split("\n")))));
   // The anchor did not exist yet when the browser looked for it.
   if (location.hash) location.replace(location.href);
 }

@@ -171,7 +171,7 @@ function show(play, { right, expected, rows, plain, corrections }) {
   const { element, body } = table("~The verdict", ["Who", "likes", "wrong", "~"]);
   const off = (count) => (count === expected ? "right" : "wrong by " + signed(count - expected));
   fill(body, [
-    [{ text: `this page's list of ${plural(play.book.taps, "tap")}`, title: "Only the last tap of each person counts" }, number(expected), "", { text: "people who like it", className: "words" }],
+    [{ text: `this page's list of ${plural(play.tapLog.taps, "tap")}`, title: "Only the last tap of each person counts" }, number(expected), "", { text: "people who like it", className: "words" }],
     ...rows.map((row) => [`${row.region} serves`, number(row.count), { text: number(row.wrong), title: "People who are missing in its list, or wrongly in it" }, { text: off(row.count), className: "words" }]),
     [{ text: "a plain PN counter would say", className: "grey" }, { text: number(plain), className: "grey" }, "", { text: off(plain) + (plain === expected ? "" : ", for ever"), className: "grey words" }],
   ]);

@@ -1,7 +1,7 @@
 // The list of the taps that this page made. Verdicts compare the nodes with it, so it uses no count of a node.
 
 /** The taps on one post. */
-class Book {
+class TapLog {
   #first = new Map();
   #last = new Map();
   /** The number of acknowledged taps. */
@@ -48,10 +48,10 @@ class Book {
   }
 }
 
-const books = new Map();
+const tapLogs = new Map();
 
 /** The taps that this page made on a post. */
-export function bookOf(post) {
-  if (!books.has(post)) books.set(post, new Book());
-  return books.get(post);
+export function tapLogOf(post) {
+  if (!tapLogs.has(post)) tapLogs.set(post, new TapLog());
+  return tapLogs.get(post);
 }

@@ -1,5 +1,5 @@
 // Shows the columns that each region has, their sum, and the number of likes for comparison.
-import { bookOf } from "./book.js";
+import { tapLogOf } from "./taps.js";
 import { attribute, copies, fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { audit, commands } from "./control.js";
 import { agreement } from "./links.js";
@@ -11,7 +11,7 @@ let sums;
 let auditButton;
 let auditSaid;
 
-export function makeLedger() {
+export function makeColumns() {
   matrix = table("The columns in each region: P \u2212 N (changes not received yet)", ["seen by"]);
   matrix.row.append(...[...model.regions, "sum", "serves"].map((head) => h("th", { scope: "col", text: head })));
   matrix.element.classList.add("matrix");
@@ -20,7 +20,7 @@ export function makeLedger() {
   auditButton = h("button", { type: "button", text: "Audit now", onclick: run });
   return h(
     "section",
-    { className: "ledger", ariaLabel: "Ledger" },
+    { className: "columns", ariaLabel: "Columns" },
     h("div", { className: "scroll" }, matrix.element),
     h("table", { className: "sums" }, h("caption", { className: "unseen", text: "Sums" }), sums),
     h(
@@ -64,7 +64,7 @@ function showAudits(now) {
   attribute(auditSaid, "class", drift ? "bad" : "muted");
 }
 
-export function showLedger(now) {
+export function showColumns(now) {
   const rows = model.from === "all" ? model.regions : [model.from];
   fill(matrix.body, rows.map((region) => row(now, region)));
   fill(sums, [...additions(now), ...plain(now)]);
@@ -124,18 +124,18 @@ function comparison({ whole, size, before, after }, now) {
  * clients with their corrections.
  */
 function plain(now) {
-  const book = bookOf(model.post);
+  const tapLog = tapLogOf(model.post);
   const label = "A plain PN counter would say";
   const { vector } = now.of[witness()] ?? {};
   if (!vector) return [];
-  if (book.taps === 0) {
+  if (tapLog.taps === 0) {
     return [[{ text: label, className: "grey" }, { text: "not known", className: "grey" }, { text: "no taps on this page yet", className: "grey words" }]];
   }
-  const error = book.plainError();
+  const error = tapLog.plainError();
   const met = agreement(now).same;
   // While the columns differ, the final count is unknown. The error is known from this page's taps.
   const value = met ? `${number(vector.count + error)} (${signed(error)})` : "not known";
-  const taps = `by the ${plural(book.taps, "tap")} made on this page`;
+  const taps = `by the ${plural(tapLog.taps, "tap")} made on this page`;
   const after = met ? `${error ? "for ever" : "the same"}, ${taps}` : `while regions differ; ${error ? "off by " + signed(error) : "not off so far"}, ${taps}`;
   return [[
     { text: label, className: "grey", title: "It counts each tap in its region, without corrections" },

@@ -392,6 +392,10 @@ class ConsolePageTest {
                         .as(tab)
                         .isTrue();
                 assertThat((List<?>) browser.script(BROKEN_WORDS)).as(tab).isEmpty();
+                assertThat(holds("[...document.querySelectorAll('.tablist')]"
+                                + ".every(bar => bar.scrollWidth <= bar.clientWidth)"))
+                        .as("all tabs fit")
+                        .isTrue();
                 browser.screenshot(width + "-" + scheme + "-operator-" + tab);
             }
         } finally {

@@ -8,8 +8,8 @@ info:
     same API with examples.
 
     Every answer has `Likewise-Region` and `Likewise-Node`. Every GET route also serves HEAD, and every route serves
-    OPTIONS. Any request can get a problem (RFC 9457) instead of its answer. `default` stands for these general
-    problems: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
+    OPTIONS. A problem (RFC 9457) can come instead of any answer. `default` stands for the problems that
+    any request can meet: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
     With `auth jwt`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
     The admin port takes the token in its `admin-token-file`, if that is set.

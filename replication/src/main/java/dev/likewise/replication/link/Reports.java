@@ -78,7 +78,8 @@ final class Reports {
 
         private Optional<ShardReport> shardReport(ShardView view) {
             ShardView known = view.shard() < seen.views().size() ? seen.views().get(view.shard()) : null;
-            if (view.equals(known)) {
+            // Reports do not carry the progress of peers, so a change of it alone is no news.
+            if (known != null && view.withoutPeers().equals(known.withoutPeers())) {
                 return Optional.empty();
             }
             return Optional.of(ShardReport.newBuilder()

@@ -65,6 +65,23 @@ public record ShardView(
         peers = Map.copyOf(peers);
     }
 
+    /** A copy without the progress of the peers. */
+    public ShardView withoutPeers() {
+        return new ShardView(
+                shard,
+                applied,
+                purged,
+                horizon,
+                includedUntil,
+                heardUntil,
+                unsentRecords,
+                pending,
+                tombstones,
+                heard,
+                forks,
+                Map.of());
+    }
+
     /**
      * What one peer has applied of this shard.
      *

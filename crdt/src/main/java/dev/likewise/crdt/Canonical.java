@@ -22,9 +22,9 @@ public final class Canonical<T> {
     /** The version that is written. */
     public static final byte VERSION = 1;
 
-    public static final Canonical<RegisterKey> REGISTER_KEY =
-            new Canonical<>(RegisterKey::writeTo, RegisterKey::readFrom);
-    public static final Canonical<Register> REGISTER = new Canonical<>(Register::writeTo, Register::readFrom);
+    // Each form has the name of its golden file. The formats call a register an edge.
+    public static final Canonical<RegisterKey> EDGE_KEY = new Canonical<>(RegisterKey::writeTo, RegisterKey::readFrom);
+    public static final Canonical<Register> EDGE = new Canonical<>(Register::writeTo, Register::readFrom);
     public static final Canonical<Credits> CREDITS = new Canonical<>(Credits::writeTo, Credits::readFrom);
     public static final Canonical<Stamp> STAMP = new Canonical<>((stamp, out) -> out.stamp(stamp), Input::stamp);
     public static final Canonical<PnCounter> PN_COUNTER = new Canonical<>(PnCounter::writeTo, PnCounter::readFrom);

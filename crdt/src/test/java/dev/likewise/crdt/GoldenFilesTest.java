@@ -31,13 +31,13 @@ class GoldenFilesTest {
 
     private static final List<GoldenFile<?>> FILES = List.of(
             GoldenFile.of(
-                    Canonical.REGISTER_KEY,
+                    Canonical.EDGE_KEY,
                     "edge_key",
                     entry("plain", RegisterKey.like("post-1", "user-1")),
                     entry("unicode", RegisterKey.like("ünï", "👍")),
                     entry("longest", new RegisterKey(new Subject(255, "x".repeat(128)), "é".repeat(64)))),
             GoldenFile.of(
-                    Canonical.REGISTER,
+                    Canonical.EDGE,
                     "edge",
                     entry("never", Register.NEVER),
                     entry("like", new Register(EARLY, true, Credits.of(EU, 1))),
@@ -143,8 +143,7 @@ class GoldenFilesTest {
         String absent = "00";
         String credits = "02" + "07" + "61702f6e312f61" + "02" + "07" + "65752f6e312f61" + "01"; // ap +1, eu -1, zigzag
 
-        Register register =
-                Canonical.REGISTER.decode(HexFormat.of().parseHex(version + time + writer + absent + credits));
+        Register register = Canonical.EDGE.decode(HexFormat.of().parseHex(version + time + writer + absent + credits));
 
         assertThat(register.stamp()).hasToString("0000000000001001@eu/n1/a");
         assertThat(register.present()).isFalse();

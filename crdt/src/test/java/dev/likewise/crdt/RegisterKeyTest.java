@@ -47,13 +47,13 @@ class RegisterKeyTest {
     void keysThatNobodyWritesAreRefusedAsBytes(String key) {
         byte[] bytes = HexFormat.of().parseHex("01" + key);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> Canonical.REGISTER_KEY.decode(bytes));
+        assertThatIllegalArgumentException().isThrownBy(() -> Canonical.EDGE_KEY.decode(bytes));
     }
 
     @Test
     void anIdThatIsTooLongIsRefusedAsBytes() {
-        byte[] bytes = Canonical.REGISTER_KEY.encode(RegisterKey.like("x".repeat(129), "u"));
+        byte[] bytes = Canonical.EDGE_KEY.encode(RegisterKey.like("x".repeat(129), "u"));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> Canonical.REGISTER_KEY.decode(bytes));
+        assertThatIllegalArgumentException().isThrownBy(() -> Canonical.EDGE_KEY.decode(bytes));
     }
 }

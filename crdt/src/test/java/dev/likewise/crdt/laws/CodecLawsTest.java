@@ -17,8 +17,8 @@ class CodecLawsTest {
     private static final int RUNS = 1_000;
 
     private static final List<CodecLaws<?>> CANONICAL = List.of(
-            new CodecLaws<>("EDGE_KEY", Canonical.REGISTER_KEY, Values.EDGE_KEY),
-            new CodecLaws<>("EDGE", Canonical.REGISTER, Values.EDGE),
+            new CodecLaws<>("EDGE_KEY", Canonical.EDGE_KEY, Values.EDGE_KEY),
+            new CodecLaws<>("EDGE", Canonical.EDGE, Values.EDGE),
             new CodecLaws<>("CREDITS", Canonical.CREDITS, Values.CREDITS),
             new CodecLaws<>("STAMP", Canonical.STAMP, Values.STAMP),
             new CodecLaws<>("PN_COUNTER", Canonical.PN_COUNTER, Values.COLUMN),

@@ -75,14 +75,14 @@ final class Digests {
         long[] count = new long[1];
         store.forEachRegister((key, stored) -> {
             if (counts(stored)) {
-                registers.update(Canonical.REGISTER_KEY.encode(key));
-                registers.update(Canonical.REGISTER.encode(stored.register()));
+                registers.update(Canonical.EDGE_KEY.encode(key));
+                registers.update(Canonical.EDGE.encode(stored.register()));
                 count[0]++;
             }
         });
         MessageDigest columns = sha256();
         store.forEachColumns((subject, vector) -> {
-            columns.update(Canonical.REGISTER_KEY.encode(new RegisterKey(subject, "")));
+            columns.update(Canonical.EDGE_KEY.encode(new RegisterKey(subject, "")));
             columns.update(Canonical.PN_VECTOR.encode(vector));
         });
         return new ShardDigest(shard, applied, hex(registers), hex(columns), count[0]);

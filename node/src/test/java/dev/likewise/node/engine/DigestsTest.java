@@ -24,8 +24,8 @@ class DigestsTest {
             for (RegisterKey key : List.of(a, b)) {
                 Register register =
                         node.engine.reads().registers(List.of(key)).get(0).register();
-                expected.update(Canonical.REGISTER_KEY.encode(key));
-                expected.update(Canonical.REGISTER.encode(register));
+                expected.update(Canonical.EDGE_KEY.encode(key));
+                expected.update(Canonical.EDGE.encode(register));
             }
             assertThat(digest.edges()).isEqualTo(HexFormat.of().formatHex(expected.digest()));
             assertThat(digest.registers()).isEqualTo(2);

@@ -64,8 +64,8 @@ final class DigestScan {
         for (KeyedRegister row : found) {
             if (rules.isCompared(row.stored().register())) {
                 MessageDigest bucket = buckets.get(bucketOf(row.key()));
-                bucket.update(Canonical.REGISTER_KEY.encode(row.key()));
-                bucket.update(Canonical.REGISTER.encode(row.stored().register()));
+                bucket.update(Canonical.EDGE_KEY.encode(row.key()));
+                bucket.update(Canonical.EDGE.encode(row.stored().register()));
             }
             check.ifPresent(
                     held -> held.register(row.key().subject(), row.stored().register()));

@@ -10,8 +10,8 @@ final class Suspect {
     static final String REPAIR_UNSEEN = "the repair did not take effect in time: audit again";
 
     private static final String REGISTER_LOST =
-            "a register of this post is lost or altered here, as a left-over row shows: let digests between nodes bring it"
-                    + " back, then audit again";
+            "a register of this post is lost or altered here, as a left-over row shows:"
+                    + " let digests between nodes bring it back, then audit again";
 
     final int shard;
     final Subject subject;

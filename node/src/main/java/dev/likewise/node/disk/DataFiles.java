@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The small files beside the store in a data directory. Each write is atomic and durable. All methods block for the disk and
- * throw {@link UncheckedIOException}.
+ * The small files beside the store in a data directory. Each write is atomic and durable. All methods block for the
+ * disk and throw {@link UncheckedIOException}.
  *
  * <ul>
- *   <li>{@code joining}: the node is empty and has not yet fetched its cluster's data, or it is a founder that has not met a
- *       peer yet; the content tells which
+ *   <li>{@code joining}: the node is empty and has not yet fetched its cluster's data, or it is a founder that has
+ *       not met a peer yet; the content tells which
  *   <li>{@code starting-over}: see {@link StartOver}
  *   <li>{@code unsent}: stores set aside whose taps are still to be recovered, see {@link TapRecovery}
- *   <li>{@code set-aside/INCARNATION}: a store that was set aside, with the reason and the recovery report; a second store of
- *       the same replica is {@code INCARNATION-2}
+ *   <li>{@code set-aside/INCARNATION}: a store that was set aside, with the reason and the recovery report; a second
+ *       store of the same replica is {@code INCARNATION-2}
  *   <li>{@code backup.new}: a copy of the store while a backup is made
  *   <li>{@code backed-up}: the time of the newest backup
  *   <li>{@code restoring}: a restore is under way, see {@link Restore}
@@ -51,8 +51,8 @@ public final class DataFiles {
 
     /** When a file was written, to the millisecond. */
     Instant writtenAt(String name) {
-        return get(() ->
-                Files.getLastModifiedTime(dir.resolve(name)).toInstant().truncatedTo(ChronoUnit.MILLIS));
+        return get(
+                () -> Files.getLastModifiedTime(dir.resolve(name)).toInstant().truncatedTo(ChronoUnit.MILLIS));
     }
 
     /** The directory of all stores that were set aside. */

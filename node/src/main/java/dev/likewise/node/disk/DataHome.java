@@ -70,7 +70,8 @@ public final class DataHome {
         } catch (IOException | UncheckedIOException e) {
             throw DiskException.failed(
                     "data: '" + config.data()
-                            + "' cannot be written (expected: a directory of this user's, on a disk that has room and works): "
+                            + "' cannot be written (expected: a directory of this user's,"
+                            + " on a disk that has room and works): "
                             + (e instanceof UncheckedIOException unchecked ? unchecked.getCause() : e),
                     e);
         }
@@ -107,7 +108,8 @@ public final class DataHome {
     private RocksNodeStore create() throws IOException {
         if (!config.found() && config.peers().isEmpty()) {
             throw DiskException.refused("data: '" + config.data()
-                    + "' is empty (expected: --found for the first nodes of a cluster, --peer HOST:PORT to join one, or the"
+                    + "' is empty (expected: --found for the first nodes of a cluster,"
+                    + " --peer HOST:PORT to join one, or the"
                     + " directory that this node had before)");
         }
         Files.createDirectories(config.data());

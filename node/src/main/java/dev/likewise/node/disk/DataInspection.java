@@ -1,8 +1,8 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.store.DataDirectory;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
-import dev.likewise.node.store.DataDirectory;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -86,7 +86,8 @@ public record DataInspection(
         others = List.copyOf(others);
     }
 
-    private DataInspection(State state, Optional<Store> store, String unreadable, OptionalLong holder, List<Mark> marks) {
+    private DataInspection(
+            State state, Optional<Store> store, String unreadable, OptionalLong holder, List<Mark> marks) {
         this(state, store, Optional.ofNullable(unreadable), holder, marks, List.of());
     }
 

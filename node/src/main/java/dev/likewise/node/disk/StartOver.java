@@ -73,9 +73,7 @@ final class StartOver {
     static ReplicaId newReplica(String region, String node) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
         return ReplicaId.of(
-                region,
-                node,
-                Long.toString(micros, RADIX) + Long.toString(RANDOM.nextLong() & Long.MAX_VALUE, RADIX));
+                region, node, Long.toString(micros, RADIX) + Long.toString(RANDOM.nextLong() & Long.MAX_VALUE, RADIX));
     }
 
     private static ReplicaId successor(ReplicaId old) {

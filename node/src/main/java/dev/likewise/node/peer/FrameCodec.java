@@ -94,7 +94,8 @@ final class FrameCodec {
             String detail = http
                     ? "an HTTP request came to the gossip port"
                     : tls
-                            ? "TLS came to a gossip port without it (expected: gossip-tls-cert-file and the like set here, too)"
+                            ? "TLS came to a gossip port without it"
+                                    + " (expected: gossip-tls-cert-file and the like set here, too)"
                             : "a frame of " + Integer.toUnsignedString(size) + " bytes (expected: at most "
                                     + frameBytesMax + ")";
             return new Garbled(detail, http);

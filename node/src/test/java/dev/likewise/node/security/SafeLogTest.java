@@ -29,9 +29,7 @@ class SafeLogTest {
         assertThat(printed(SafeLog.Redacted.of(failure())))
                 .doesNotContain("ann-7")
                 .contains("java.lang.IllegalArgumentException", "java.lang.NumberFormatException")
-                .contains(
-                        "at " + SafeLogTest.class.getName() + ".failure(",
-                        "at java.base/java.lang.Long.parseLong");
+                .contains("at " + SafeLogTest.class.getName() + ".failure(", "at java.base/java.lang.Long.parseLong");
     }
 
     @Test

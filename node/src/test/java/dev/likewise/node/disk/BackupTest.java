@@ -399,7 +399,7 @@ class BackupTest {
             likes(us, 0, 5);
             Path empty = Files.createDirectories(dir.resolve("empty"));
             Backup made = backUp(us, "empty");
-            assertThat(made.name()).isEqualTo(new BackupName("empty"));
+            assertThat(made.name()).isEqualTo("empty");
             assertThat(made.path()).isEqualTo(empty);
             assertThat(names(empty)).containsExactly("backup", "db");
             assertThat(Files.readAllLines(empty.resolve("backup")))

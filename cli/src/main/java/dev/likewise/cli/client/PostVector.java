@@ -4,8 +4,8 @@ import dev.likewise.node.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -17,12 +17,12 @@ import java.util.TreeSet;
  * @param raw the sum of the columns, which can be negative for a moment
  * @param columns by replica
  */
-public record PostVector(boolean hidden, long count, long raw, SortedMap<String, Column> columns) {
+public record PostVector(boolean hidden, long count, long raw, NavigableMap<String, Column> columns) {
     static PostVector of(JsonObject json) {
         if (json.optionalFlag("hidden")) {
             return new PostVector(true, 0, 0, new TreeMap<>());
         }
-        SortedMap<String, Column> columns = new TreeMap<>();
+        NavigableMap<String, Column> columns = new TreeMap<>();
         json.objects("regions", region -> region.objects("replicas", Column::of))
                 .values()
                 .forEach(columns::putAll);

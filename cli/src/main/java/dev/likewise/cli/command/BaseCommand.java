@@ -12,7 +12,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /** A command, with the options that all commands have. An instance runs once. */
 public abstract class BaseCommand implements Callable<Integer> {
-
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)?");
 
     protected final Shell shell;

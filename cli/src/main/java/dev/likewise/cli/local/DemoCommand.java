@@ -108,8 +108,8 @@ public final class DemoCommand extends BaseCommand {
             links(true);
             show();
 
-            say(
-                    "3. Both sides go on. 20 people whose first try seemed to hang tap again on the other side of the cut,");
+            say("3. Both sides go on. 20 people whose first try seemed to hang tap again"
+                    + " on the other side of the cut,");
             say("   10 take their like back on both sides, 10 like here and change their minds there.");
             for (int i = 100; i < 120; i++) {
                 tap(0, person(i), true);

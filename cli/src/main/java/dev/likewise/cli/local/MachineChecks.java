@@ -34,7 +34,6 @@ import java.util.Set;
 
 /** Checks whether this machine can run a node: Java, open files, ports, clock and disk. Leaves nothing behind. */
 final class MachineChecks {
-
     private static final String JAVA = "java";
     private static final int JAVA_VERSION_MIN = 17;
     /** The processors for which the libraries have native code. */

@@ -33,7 +33,6 @@ import picocli.CommandLine.Parameters;
             "  likewise salvage /var/lib/likewise --remove homq35v4xu1s4cjc1t34n3b --dry-run"
         })
 public final class SalvageCommand extends BaseCommand {
-
     @Parameters(paramLabel = "DIR", arity = "0..1", description = "The node's data directory.")
     Path directory;
 

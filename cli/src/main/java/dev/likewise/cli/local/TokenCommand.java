@@ -31,7 +31,6 @@ import picocli.CommandLine.Option;
             "  likewise token --user u1 --secret-file secret --issuer https://id.example --audience likes"
         })
 public final class TokenCommand extends BaseCommand {
-
     @Option(names = "--user", paramLabel = "USER", required = true, description = "The token's user.")
     String user;
 

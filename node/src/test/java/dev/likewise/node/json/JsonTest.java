@@ -3,7 +3,10 @@ package dev.likewise.node.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.VersionVector;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +55,23 @@ class JsonTest {
     @Test
     void depthIsBounded() {
         assertThatThrownBy(() -> object("{\"a\":" + "[".repeat(100_000))).isInstanceOf(JsonException.class);
+    }
+
+    record Inner(long lagMillis, Optional<Instant> checkedAt, VersionVector vector) {}
+
+    record Outer(Inner inner) {}
+
+    @Test
+    void aRecordIgnoresUnknownMembersAndFillsInMissingValues() {
+        Outer outer = object("{\"inner\":{\"lag_ms\":3},\"newer\":1}").as(Outer.class);
+
+        assertThat(JsonText.of(outer)).isEqualTo("{\"inner\":{\"lag_ms\":3,\"checked_at\":null,\"vector\":{}}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{\"inner\":{\"checked_at\":\"noon\"}}", "{\"inner\":{\"vector\":{\"x\":\"y\"}}}"})
+    void aMissingRecordOrAMalformedValueIsAnError(String text) {
+        assertThatThrownBy(() -> object(text).as(Outer.class)).isInstanceOf(JsonException.class);
     }
 
     private static JsonObject object(String text) {

@@ -1,20 +1,19 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.config.Settings.ServingSettings;
-import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.http.limit.Rate;
-import dev.likewise.node.http.auth.LikersVisibility;
-import java.util.Locale;
+import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
+import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.events.FollowSettings;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
 import dev.likewise.node.security.TlsFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -53,7 +52,7 @@ public record HttpSettings(
         int readQueueMax,
         int batchesMax,
         LiveSettings live,
-        FollowSettings events,
+        int followersMax,
         long drainMillis,
         AuthSettings auth,
         RateSettings rates,
@@ -64,6 +63,7 @@ public record HttpSettings(
             Math.min(THREADS_MAX, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     private static final int READ_QUEUE_MAX = 1_024;
     private static final int BATCHES_MAX = 16;
+    private static final int FOLLOWERS_MAX = 100;
     private static final int RATE_BUCKETS_MAX = 100_000;
 
     public HttpSettings {
@@ -80,6 +80,7 @@ public record HttpSettings(
         Limits.requireBetween("read-threads", readThreads, 1, THREADS_MAX);
         Limits.requireBetween("read-queue-max", readQueueMax, 1, 1_000_000);
         Limits.requireBetween("batches-max", batchesMax, 1, 10_000);
+        Limits.requireBetween("events-followers-max", followersMax, 0, 10_000);
         Limits.requireBetween("drain-timeout", drainMillis, 0, 3_600_000);
     }
 
@@ -99,7 +100,7 @@ public record HttpSettings(
                 READ_QUEUE_MAX,
                 BATCHES_MAX,
                 LiveSettings.DEFAULT,
-                FollowSettings.DEFAULT,
+                FOLLOWERS_MAX,
                 10_000,
                 AuthSettings.NONE,
                 RateSettings.OFF,
@@ -128,13 +129,16 @@ public record HttpSettings(
                         limits.http2StreamsMax(),
                         serving.bodiesBytesMax()),
                 new Timeouts(
-                        serving.idleMillis(), timeouts.requestMillis(), timeouts.writeMillis(), timeouts.lingerMillis()),
+                        serving.idleMillis(),
+                        timeouts.requestMillis(),
+                        timeouts.writeMillis(),
+                        timeouts.lingerMillis()),
                 EVENT_LOOPS,
                 serving.readThreads(),
                 READ_QUEUE_MAX,
                 BATCHES_MAX,
                 config.settings().live(),
-                new FollowSettings(serving.eventsFollowersMax()),
+                serving.eventsFollowersMax(),
                 serving.drainMillis(),
                 new AuthSettings(
                         access.isJwt() ? Optional.of(config.settings().jwt()) : Optional.empty(),

@@ -6,14 +6,12 @@ import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
 import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.events.EventsApi;
+import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
-import dev.likewise.node.http.live.LiveServices;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.EventLoops;
@@ -107,20 +105,12 @@ public final class NodeHttp implements AutoCloseable {
         EventLoops loops = new EventLoops(settings.eventLoops());
         ReadPool pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
         RateLimits rates = new RateLimits(settings.rates(), nanos);
-        Services likes = Services.of(
-                backend.taps(),
-                backend.reads(),
-                backend.receipts(),
-                backend.view(),
-                auth.users(),
-                pool,
-                counters,
-                backend.clock());
-        LiveHub hub = new LiveHub(backend.reads(), likes.hidden(), settings.live(), counters.live());
+        Services likes =
+                Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool);
+        LiveHub hub = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
-        LiveServices live =
-                new LiveServices(hub, likes, new TapService(likes), rates, cors, backend.clock(), settings.live());
-        EventHub events = new EventHub(settings.events());
+        LiveApi live = new LiveApi(hub, rates, cors);
+        EventHub events = new EventHub(settings.followersMax());
         HttpServer admin = null;
         try {
             boolean loopback = settings.admin().getAddress().isLoopbackAddress();
@@ -225,25 +215,24 @@ public final class NodeHttp implements AutoCloseable {
     private static List<RouteSpec> developmentRoutes(Neighbours neighbours) {
         return with(
                 Console.DEVELOPMENT.routes(),
-                List.of(RouteSpec.get(RegionsMount.ROOT, new NeighboursRoute(neighbours))));
+                List.of(RouteSpec.get(RegionsMount.ROOT, new RegionsMount(neighbours)::list)));
     }
 
     /** The public port's table; a test holds {@code openapi.yaml} against it. */
-    static List<RouteSpec> publicRoutes(
-            Services likes, LiveServices live, EventHub events, EventLog log, int batchesMax) {
+    static List<RouteSpec> publicRoutes(Services likes, LiveApi live, EventHub events, EventLog log, int batchesMax) {
         List<RouteSpec> routes = new ArrayList<>(LikesApi.routes(likes, batchesMax));
-        routes.addAll(LiveApi.routes(live));
-        routes.add(EventsApi.route(events, log, likes, live.clock()));
-        routes.add(PublicFiles.openApi());
-        routes.add(PublicFiles.liveSchema());
-        routes.add(PublicFiles.clientModule());
+        routes.addAll(live.routes());
+        routes.add(EventsRoute.spec(events, log, likes));
+        routes.add(StaticResource.openApi());
+        routes.add(StaticResource.liveSchema());
+        routes.add(StaticResource.clientModule());
         return routes;
     }
 
     /** The admin port's table. */
     static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool) {
         List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, pool));
-        routes.add(PublicFiles.openApi());
+        routes.add(StaticResource.openApi());
         return routes;
     }
 

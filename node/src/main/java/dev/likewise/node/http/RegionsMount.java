@@ -1,10 +1,18 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Mount;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Status;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * {@code /_dev/{region}/…}: both ports of each node of this process under one, for a page that may talk to one only. What an
@@ -18,6 +26,9 @@ final class RegionsMount implements Mount {
     private static final String ADMIN = "/v1/admin/";
     private static final List<String> ADMIN_ALONE = List.of("/healthz", "/readyz", "/metrics");
     private static final int RETRY_SECONDS = 1;
+
+    private static final HeaderBlock HEADERS =
+            HeaderBlock.of("Content-Type", "application/json", "Cache-Control", "no-store");
 
     private final Neighbours neighbours;
 
@@ -61,5 +72,31 @@ final class RegionsMount implements Mount {
                     ProblemType.FOREIGN_REQUEST, "operators are served on this machine only: ask from there");
         }
         return new Place(servers.adminPort(), path);
+    }
+
+    /** {@code GET /_dev}: the nodes of this process, and their own addresses. */
+    void list(Request request, Responder responder) {
+        responder.respond(Response.of(Status.OK, HEADERS, Json.object(json -> {
+            json.writeArrayFieldStart("regions");
+            for (String region : neighbours.regions()) {
+                Optional<NodeHttp> servers = neighbours.servers(region);
+                json.writeStartObject();
+                json.writeStringField("region", region);
+                json.writeBooleanField("running", servers.isPresent());
+                json.writeStringField(
+                        "http", servers.map(each -> url(each.httpAddress())).orElse(null));
+                json.writeStringField(
+                        "admin", servers.map(each -> url(each.adminAddress())).orElse(null));
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        })));
+    }
+
+    private static String url(InetSocketAddress address) {
+        String host = address.getAddress().isAnyLocalAddress()
+                ? "127.0.0.1"
+                : address.getAddress().getHostAddress();
+        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 }

@@ -3,10 +3,12 @@ package dev.likewise.node.http;
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HeaderNames;
+import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -90,5 +92,28 @@ final class StaticResource implements Route {
             throw new UncheckedIOException("memory failed", e);
         }
         return packed.toByteArray();
+    }
+
+    /** {@code GET /openapi.yaml}: both ports, {@code docs/openapi.yaml} in the sources. */
+    static RouteSpec openApi() {
+        return publicFile("openapi.yaml", Media.YAML, Media.YAML.type());
+    }
+
+    /** {@code GET /live.schema.json}: the messages of sockets, {@code docs/live.schema.json} in the sources. */
+    static RouteSpec liveSchema() {
+        return publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
+    }
+
+    /** {@code GET /likewise.js}: likes and counts for pages, see {@code docs/clients.md} in the sources. */
+    static RouteSpec clientModule() {
+        return publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
+    }
+
+    private static RouteSpec publicFile(String name, Media media, String contentType) {
+        // Kept for as long as a change of the file may take to reach all pages.
+        return RouteSpec.get(
+                "/" + name,
+                media,
+                new StaticResource(inJar(name), contentType, "Cache-Control", "public, max-age=300"));
     }
 }

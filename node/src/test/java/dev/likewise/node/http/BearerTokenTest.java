@@ -1,12 +1,12 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AuthSettings;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.KeyFileException;
-import dev.likewise.node.http.auth.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import java.io.IOException;

@@ -1,15 +1,14 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.config.Settings.JwtSettings;
-import dev.likewise.node.config.Settings.LiveSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.LikersVisibility;
-import dev.likewise.node.http.events.FollowSettings;
-import dev.likewise.node.http.limit.Rate;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
 import java.net.InetAddress;
@@ -37,7 +36,7 @@ class HttpSettingsTest {
                 1,
                 1,
                 LiveSettings.DEFAULT,
-                FollowSettings.DEFAULT,
+                100,
                 0,
                 AuthSettings.NONE,
                 RateSettings.OFF,
@@ -58,7 +57,7 @@ class HttpSettingsTest {
                 1,
                 1,
                 LiveSettings.DEFAULT,
-                FollowSettings.DEFAULT,
+                100,
                 0,
                 auth,
                 RateSettings.OFF,

@@ -3,17 +3,14 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.Settings.LiveSettings;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.ClaimedCredentials;
-import dev.likewise.node.http.auth.LikersVisibility;
-import dev.likewise.node.http.auth.Users;
 import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
-import dev.likewise.node.http.live.LiveServices;
 import dev.likewise.node.http.openapi.AnswerRules;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
@@ -22,7 +19,6 @@ import dev.likewise.node.http.openapi.Exchange;
 import dev.likewise.node.http.openapi.Operation;
 import dev.likewise.node.http.openapi.RequestRules;
 import dev.likewise.node.http.server.Cors;
-import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
@@ -116,20 +112,13 @@ class OpenApiTest {
                 Observed.nothing(),
                 Clock.systemUTC());
         try (ReadPool pool = new ReadPool(1, 1)) {
-            Users users = new Users(new ClaimedCredentials(), LikersVisibility.USERS);
-            Services likes = Services.of(
-                    node, node, node, node, users, pool, backend.observed().counters(), backend.clock());
-            LiveServices live = new LiveServices(
-                    new LiveHub(node, likes.hidden(), LiveSettings.DEFAULT, new HttpCounters().live()),
-                    likes,
-                    new TapService(likes),
+            Services likes = Services.of(backend, new ClaimedCredentials(), LikersVisibility.USERS, pool);
+            LiveApi live = new LiveApi(
+                    new LiveHub(likes, LiveSettings.DEFAULT),
                     new RateLimits(RateSettings.OFF, System::nanoTime),
-                    Cors.NONE,
-                    Clock.systemUTC(),
-                    LiveSettings.DEFAULT);
+                    Cors.NONE);
             assertThat(documented(false))
-                    .isEqualTo(names(NodeHttp.publicRoutes(
-                            likes, live, new EventHub(FollowSettings.DEFAULT), backend.events(), 1)));
+                    .isEqualTo(names(NodeHttp.publicRoutes(likes, live, new EventHub(100), backend.events(), 1)));
             Set<String> admin = names(NodeHttp.adminRoutes(backend, pool));
             admin.remove("GET /openapi.yaml");
             assertThat(documented(true)).isEqualTo(admin);

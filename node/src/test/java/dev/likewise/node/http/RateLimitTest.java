@@ -1,15 +1,15 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.LikersVisibility;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.http.limit.Rate;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -35,7 +35,9 @@ class RateLimitTest {
     private void start(AuthSettings auth, Rate user, Rate address, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
                 .with("trusted-proxies", proxies)
-                .settings().access().trustedProxies();
+                .settings()
+                .access()
+                .trustedProxies();
         running = new RunningNode(TestSettings.with(auth, new RateSettings(user, address, trusted, 100)));
     }
 

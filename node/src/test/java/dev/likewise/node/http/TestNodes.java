@@ -3,11 +3,10 @@ package dev.likewise.node.http;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.auth.LikersVisibility;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.TestTokens;
-import dev.likewise.node.http.events.FollowSettings;
-import dev.likewise.node.http.limit.Rate;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
 import java.io.IOException;
@@ -67,7 +66,7 @@ final class TestNodes {
 
     /** That lets nobody follow. */
     static RunningNode withoutFollowers() {
-        return new RunningNode(TestSettings.with(new FollowSettings(0)));
+        return new RunningNode(TestSettings.withFollowersMax(0));
     }
 
     /** That believes tokens, and takes scopes for all there are. */

@@ -2,7 +2,6 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
-import dev.likewise.node.http.events.FollowSettings;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Timeouts;
@@ -39,7 +38,7 @@ final class TestSettings {
                 usual.readQueueMax(),
                 usual.batchesMax(),
                 usual.live(),
-                usual.events(),
+                usual.followersMax(),
                 usual.drainMillis(),
                 AuthSettings.NONE,
                 RateSettings.OFF,
@@ -70,7 +69,7 @@ final class TestSettings {
                 64,
                 2,
                 live,
-                usual.events(),
+                usual.followersMax(),
                 usual.drainMillis(),
                 auth,
                 rates,
@@ -78,7 +77,7 @@ final class TestSettings {
     }
 
     /** As usual, but for how many may follow the events. */
-    static HttpSettings with(FollowSettings events) {
+    static HttpSettings withFollowersMax(int followersMax) {
         HttpSettings usual = usual();
         return new HttpSettings(
                 FREE,
@@ -93,7 +92,7 @@ final class TestSettings {
                 64,
                 2,
                 QUICK,
-                events,
+                followersMax,
                 usual.drainMillis(),
                 AuthSettings.NONE,
                 RateSettings.OFF,
@@ -124,7 +123,7 @@ final class TestSettings {
                 readQueueMax,
                 2,
                 QUICK,
-                FollowSettings.DEFAULT,
+                100,
                 10_000,
                 AuthSettings.NONE,
                 RateSettings.OFF,
@@ -147,7 +146,7 @@ final class TestSettings {
                 plain.readQueueMax(),
                 plain.batchesMax(),
                 plain.live(),
-                plain.events(),
+                plain.followersMax(),
                 plain.drainMillis(),
                 plain.auth(),
                 plain.rates(),

@@ -1,11 +1,12 @@
 package dev.likewise.node.http.admin;
 
 import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
@@ -31,12 +32,16 @@ public final class AdminApi {
      */
     public static List<RouteSpec> routes(HttpBackend backend, ReadPool pool) {
         StatusRoutes node = new StatusRoutes(backend, pool);
-        AuditRoutes audits = new AuditRoutes(backend.audits());
-        ChangeRoutes changes = new ChangeRoutes(backend.view(), backend.retirements(), backend.backups());
+
+        ChangeRoutes changes =
+                new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", node::readiness),
-                RouteSpec.get("/metrics", Media.TEXT, new MetricsRoute(backend.observed().scraper(), pool)),
+                RouteSpec.get(
+                        "/metrics",
+                        Media.TEXT,
+                        new MetricsRoute(backend.observed().scraper(), pool)),
                 RouteSpec.get("/v1/admin/top", node::top),
                 RouteSpec.get("/v1/admin/status", node::status),
                 RouteSpec.get("/v1/admin/peers", node::peers),
@@ -45,56 +50,10 @@ public final class AdminApi {
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.get("/v1/admin/state", node::digests),
                 RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", backend.config()))),
-                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", audits::start),
-                RouteSpec.get("/v1/admin/audits/{audit}", audits::get)));
-        routes.addAll(backend.faults()
-                .map(faults -> faultRoutes(new FaultRoutes(backend.view(), faults)))
-                .orElseGet(AdminApi::noFaultRoutes));
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),
+                RouteSpec.get("/v1/admin/audits/{audit}", changes::auditReport)));
+        routes.addAll(FaultRoutes.routes(backend.view(), backend.faults()));
         return List.copyOf(routes);
-    }
-
-    private static List<RouteSpec> faultRoutes(FaultRoutes faults) {
-        return faultRoutes(
-                faults::links,
-                faults::link,
-                faults::putLink,
-                faults::healLink,
-                faults::clock,
-                faults::putClock,
-                faults::disk,
-                faults::putDisk,
-                faults::healDisk);
-    }
-
-    /** A node without chaos answers 404, and says how to enable faults. */
-    private static List<RouteSpec> noFaultRoutes() {
-        Route none = (request, responder) -> {
-            throw new ProblemException(
-                    ProblemType.NOT_FOUND, "this node runs without chaos; start it with --chaos true");
-        };
-        return faultRoutes(none, none, none, none, none, none, none, none, none);
-    }
-
-    private static List<RouteSpec> faultRoutes(
-            Route links,
-            Route link,
-            Route putLink,
-            Route healLink,
-            Route clock,
-            Route putClock,
-            Route disk,
-            Route putDisk,
-            Route healDisk) {
-        return List.of(
-                RouteSpec.get("/v1/admin/links", links),
-                RouteSpec.get("/v1/admin/links/{peer}", link),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", putLink),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", healLink),
-                RouteSpec.get("/v1/admin/clock", clock),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", putClock),
-                RouteSpec.get("/v1/admin/disk", disk),
-                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", putDisk),
-                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", healDisk));
     }
 
     private static Route fixed(Object body) {
@@ -104,5 +63,30 @@ public final class AdminApi {
     /** An answer that no cache keeps. */
     static Response json(Status status, Object body) {
         return Response.of(status, JSON, JsonText.of(body).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** {@code GET /metrics}: OpenMetrics for clients that ask for it, as Prometheus does; else Prometheus text. */
+    private record MetricsRoute(Scraper scraper, ReadPool pool) implements Route {
+        private static final HeaderBlock TEXT =
+                HeaderBlock.of("Content-Type", "text/plain; version=0.0.4; charset=utf-8", "Cache-Control", "no-store");
+        private static final HeaderBlock OPEN = HeaderBlock.of(
+                "Content-Type",
+                "application/openmetrics-text; version=1.0.0; charset=utf-8",
+                "Cache-Control",
+                "no-store");
+
+        @Override
+        public List<Media> alternatives() {
+            return List.of(Media.OPEN_METRICS);
+        }
+
+        @Override
+        public void handle(Request request, Responder responder) {
+            boolean open = request.names(Media.OPEN_METRICS);
+            pool.run(
+                    responder,
+                    () -> responder.respond(Response.of(
+                            Status.OK, open ? OPEN : TEXT, scraper.scrape(open).getBytes(StandardCharsets.UTF_8))));
+        }
     }
 }

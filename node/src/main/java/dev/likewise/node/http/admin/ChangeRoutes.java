@@ -1,6 +1,8 @@
 package dev.likewise.node.http.admin;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.AuditReport;
+import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupName;
@@ -15,11 +17,14 @@ import dev.likewise.node.http.server.Status;
 import java.util.Set;
 
 /** Changes that an operator makes: retire a replica, back up the store. Both answer when the change is done. */
-record ChangeRoutes(NodeView view, Retirements retirements, Backups backups) {
+record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) {
     private static final String REPLICA = "replica";
     private static final String NAME = "name";
     private static final int RETIRE_RETRY_SECONDS = 1;
     private static final int BACKUP_RETRY_SECONDS = 30;
+
+    private static final String POSTS = "posts";
+    private static final String REPAIR = "repair";
 
     /** {@code POST /v1/admin/retire}: 202 while the loss of this node's disk would undo it. */
     void retire(Request request, Responder responder) {
@@ -28,15 +33,14 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups) {
             throw elsewhere("a node does not retire itself: ask another one, as only it can say that it knows");
         }
         if (view.members().isRetired(view.self())) {
-            throw elsewhere("this node is retired itself, so nobody would hear of it: ask another one");
+            throw elsewhere("this node is retired itself, so no peer would hear of it: ask another one");
         }
         retirements
                 .retire(replica)
                 .whenComplete((retired, failure) -> responder.respond(
                         failure == null
                                 ? AdminApi.json(retired.safe() ? Status.OK : Status.ACCEPTED, retired)
-                                : new ProblemException(
-                                                ProblemType.NOT_WRITABLE, "not retired: " + failure.getMessage())
+                                : new ProblemException(ProblemType.NOT_WRITABLE, "not retired: " + failure.getMessage())
                                         .retryAfter(RETIRE_RETRY_SECONDS)
                                         .response()));
     }
@@ -87,5 +91,34 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups) {
             case FAILED ->
                 new ProblemException(ProblemType.BACKUP_FAILED, failure.getMessage()).retryAfter(BACKUP_RETRY_SECONDS);
         };
+    }
+
+    /** The path of an audit's report. */
+    static String auditPath(String id) {
+        return "/v1/admin/audits/" + id;
+    }
+
+    /** {@code POST /v1/admin/audit}: starts an audit and answers 202 at once. */
+    void startAudit(Request request, Responder responder) {
+        JsonFields fields = JsonFields.read(request.body());
+        fields.requireOnly(Set.of(POSTS, REPAIR));
+        Audits.Started started =
+                audits.start(new Audits.Request(fields.ids(POSTS, Audits.POSTS_MAX), fields.flag(REPAIR, false)));
+        String location = auditPath(started.id());
+        if (!started.fresh()) {
+            throw new ProblemException(ProblemType.AUDIT_RUNNING, "another audit is under way: see " + location)
+                    .with("Location", location);
+        }
+        responder.respond(AdminApi.json(Status.ACCEPTED, find(started.id())).with("Location", location));
+    }
+
+    void auditReport(Request request, Responder responder) {
+        responder.respond(AdminApi.json(Status.OK, find(request.pathText("audit"))));
+    }
+
+    private AuditReport find(String id) {
+        return audits.find(id)
+                .orElseThrow(() ->
+                        new ProblemException(ProblemType.NOT_FOUND, "audit: none of that name, or it is forgotten"));
     }
 }

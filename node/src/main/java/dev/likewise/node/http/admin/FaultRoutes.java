@@ -9,14 +9,19 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Injects faults into links, the clock and the disk. Members that a request leaves out mean no fault. */
 record FaultRoutes(NodeView view, Faults faults) {
@@ -29,30 +34,49 @@ record FaultRoutes(NodeView view, Faults faults) {
     private static final String FSYNC_DELAY = "fsync_delay_ms";
     private static final String FAIL = "fail";
 
-    void links(Request request, Responder responder) {
+    /** The lines of the routing table. A node without chaos answers 404 to them, and says how to enable faults. */
+    static List<RouteSpec> routes(NodeView view, Optional<Faults> faults) {
+        Route disabled = (request, responder) -> {
+            throw unknown("this node runs without chaos; start it with --chaos true");
+        };
+        Optional<FaultRoutes> enabled = faults.map(present -> new FaultRoutes(view, present));
+        Function<Function<FaultRoutes, Route>, Route> route =
+                method -> enabled.map(method).orElse(disabled);
+        return List.of(
+                RouteSpec.get("/v1/admin/links", route.apply(on -> on::links)),
+                RouteSpec.get("/v1/admin/links/{peer}", route.apply(on -> on::link)),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/links/{peer}", route.apply(on -> on::putLink)),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/links/{peer}", route.apply(on -> on::healLink)),
+                RouteSpec.get("/v1/admin/clock", route.apply(on -> on::clock)),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/clock", route.apply(on -> on::putClock)),
+                RouteSpec.get("/v1/admin/disk", route.apply(on -> on::disk)),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/disk", route.apply(on -> on::putDisk)),
+                RouteSpec.change(HttpMethod.DELETE, "/v1/admin/disk", route.apply(on -> on::healDisk)));
+    }
+
+    private void links(Request request, Responder responder) {
         Map<String, Object> links = new TreeMap<>();
         faults.linkFaults().forEach((peer, list) -> links.put(peer, json(list)));
         respond(responder, Map.of("links", links));
     }
 
-    void link(Request request, Responder responder) {
+    private void link(Request request, Responder responder) {
         String peer = request.pathText("peer");
-        if (faultsOn(peer).isEmpty()
-                && view.peers().stream().noneMatch(status -> isName(peer, status.replica()))) {
+        if (faultsOn(peer).isEmpty() && view.peers().stream().noneMatch(status -> isName(peer, status.replica()))) {
             throw unknown("'" + peer + "' is no peer of " + view.self().region() + "/"
                     + view.self().node());
         }
         respondLink(responder, peer);
     }
 
-    void putLink(Request request, Responder responder) {
+    private void putLink(Request request, Responder responder) {
         String peer = request.pathText("peer");
         LinkFault fault = linkFault(JsonFields.read(request.body()));
         orNotFound(() -> faults.putLinkFault(peer, fault));
         respondLink(responder, peer);
     }
 
-    void healLink(Request request, Responder responder) {
+    private void healLink(Request request, Responder responder) {
         String peer = request.pathText("peer");
         orNotFound(() -> faults.healLink(peer));
         respondLink(responder, peer);
@@ -137,11 +161,11 @@ record FaultRoutes(NodeView view, Faults faults) {
         return all;
     }
 
-    void clock(Request request, Responder responder) {
+    private void clock(Request request, Responder responder) {
         respond(responder, Map.of(OFFSET, faults.clockOffsetMillis()));
     }
 
-    void putClock(Request request, Responder responder) {
+    private void putClock(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(OFFSET));
         fields.require(OFFSET);
@@ -154,11 +178,11 @@ record FaultRoutes(NodeView view, Faults faults) {
         clock(request, responder);
     }
 
-    void disk(Request request, Responder responder) {
+    private void disk(Request request, Responder responder) {
         respond(responder, faults.diskFault());
     }
 
-    void putDisk(Request request, Responder responder) {
+    private void putDisk(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(FSYNC_DELAY, FAIL));
         boolean fail = fields.flag(FAIL, false);
@@ -170,7 +194,7 @@ record FaultRoutes(NodeView view, Faults faults) {
         disk(request, responder);
     }
 
-    void healDisk(Request request, Responder responder) {
+    private void healDisk(Request request, Responder responder) {
         faults.putDiskFault(DiskFault.NONE);
         disk(request, responder);
     }

@@ -106,7 +106,7 @@ final class StatusRoutes {
                                 audits.driftPosts(),
                                 audits.checkedAt(),
                                 audits.running(),
-                                audits.last().map(AuditRoutes::location))));
+                                audits.last().map(ChangeRoutes::auditPath))));
     }
 
     private static String version() {
@@ -147,7 +147,7 @@ final class StatusRoutes {
         pool.run(
                 responder,
                 () -> respond(
-                        responder, Status.OK, new NodeView.Digests(view.self().toString(), view.digests())));
+                        responder, Status.OK, members("replica", view.self().toString(), "shards", view.digests())));
     }
 
     void top(Request request, Responder responder) {
@@ -155,7 +155,7 @@ final class StatusRoutes {
         respond(
                 responder,
                 Status.OK,
-                new HotPosts.Top(backend.observed().hotPosts().top(n), HotPosts.WINDOW_SECONDS));
+                members("posts", backend.observed().hotPosts().top(n), "window_seconds", HotPosts.WINDOW_SECONDS));
     }
 
     private static int posts(String text) {

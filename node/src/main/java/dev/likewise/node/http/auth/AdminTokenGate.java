@@ -5,6 +5,9 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.security.WatchedFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Set;
 
 /**
@@ -29,13 +32,49 @@ final class AdminTokenGate implements Gate {
         if (OPEN.contains(request.template()) || request.template().startsWith(CONSOLE)) {
             return;
         }
-        String given = BearerToken.of(request);
+        String given = BearerCredentials.tokenOf(request);
         if (given == null) {
-            throw Challenges.missing();
+            throw BearerCredentials.missingToken();
         }
         if (!token.current().matches(given)) {
             counters.refused().count(TokenFault.ADMIN);
-            throw Challenges.invalid("not the token of this port");
+            throw BearerCredentials.invalid("not the token of this port");
+        }
+    }
+
+    /** The one token of an admin port. Immutable. */
+    static final class AdminToken {
+        private static final int BYTES_MIN = 16;
+        private static final int BYTES_MAX = 1_024;
+
+        private final byte[] token;
+
+        private AdminToken(byte[] token) {
+            this.token = token;
+        }
+
+        /** Reads it from a file: one line of ASCII without spaces. Blocks. */
+        static AdminToken read(Path path) throws KeyFileException {
+            SecretFile file = new SecretFile(
+                    "admin-token-file",
+                    path,
+                    "a file with one line of " + BYTES_MIN + " to " + BYTES_MAX
+                            + " printable characters without spaces");
+            byte[] token = file.read();
+            if (token.length < BYTES_MIN || token.length > BYTES_MAX) {
+                throw file.wrong("holds " + token.length + " bytes", null);
+            }
+            for (byte b : token) {
+                if (b <= ' ' || b > '~') {
+                    throw file.wrong("holds something else than such characters", null);
+                }
+            }
+            return new AdminToken(token);
+        }
+
+        /** Whether this is it; how long that takes says nothing about where they differ. */
+        boolean matches(String given) {
+            return MessageDigest.isEqual(token, given.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 }

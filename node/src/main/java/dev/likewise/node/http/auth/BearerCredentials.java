@@ -1,17 +1,25 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.http.auth.TokenCache.TokenDigest;
+import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Responses;
+import dev.likewise.node.http.server.WebSocketHandshake;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,45 +35,38 @@ import org.slf4j.LoggerFactory;
  * <p>Two requests of one connection with the same token stay in their order: a like and the unlike behind it must not change
  * places because the first had to wait for its signature. So whoever comes while the token is being checked waits too.
  */
-final class BearerCredentials implements Credentials {
+public final class BearerCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(BearerCredentials.class);
 
+    private static final String SCHEME = "Bearer ";
+
+    private static final String SUBPROTOCOL = "likewise.bearer.";
+
+    private static final String CHALLENGE = "WWW-Authenticate";
+    private static final int RETRY_SECONDS = 1;
+    /** New keys are seen within a second after their file has changed; until it has, that may take minutes. */
+    private static final int KEY_RETRY_SECONDS = 5;
+
+    /** The longest token that is looked at; longer ones cost nothing. */
+    private static final int CHARACTERS_MAX = 8 << 10;
+
     private final HttpCounters counters;
-    private final WatchedFiles<TokenMemory> memory;
+    private final WatchedFiles<TokenCache> cache;
     private final BoundedThreads pool;
     /** What waits for a token that is being checked; each list is touched by its own event loop only. */
-    private final Map<Place, List<Waiting>> unchecked = new ConcurrentHashMap<>();
+    private final Map<PendingCheck, List<Waiting>> unchecked = new ConcurrentHashMap<>();
 
-    private record Place(Executor loop, TokenDigest digest) {}
+    private record PendingCheck(Executor loop, TokenDigest digest) {}
 
     private record Waiting(Awaiting asker, Consumer<Caller> next) {}
 
     /** What came of a token: one of both is {@code null}. */
     private record Verdict(Caller caller, RejectedToken rejected) {}
 
-    BearerCredentials(WatchedFiles<TokenMemory> memory, BoundedThreads pool, HttpCounters counters) {
+    BearerCredentials(WatchedFiles<TokenCache> cache, BoundedThreads pool, HttpCounters counters) {
         this.counters = counters;
-        this.memory = memory;
+        this.cache = cache;
         this.pool = pool;
-    }
-
-    private void tell(Verdict verdict, Consumer<Caller> next) {
-        RejectedToken rejected = verdict.rejected();
-        if (rejected != null) {
-            counters.refused().count(rejected.fault());
-            throw Challenges.rejected(rejected);
-        }
-        next.accept(verdict.caller());
-    }
-
-    /** The token of a request as it is written there. */
-    private String token(Request request) {
-        try {
-            return BearerToken.of(request);
-        } catch (ProblemException e) {
-            counters.refused().count(TokenFault.MALFORMED);
-            throw e;
-        }
     }
 
     @Override
@@ -83,62 +84,62 @@ final class BearerCredentials implements Credentials {
 
     @Override
     public void identify(String token, Awaiting asker, Consumer<Caller> next) {
-        TokenDigest digest = TokenDigest.of(BearerToken.shortEnough(token));
-        Place place = new Place(asker.executor(), digest);
-        List<Waiting> before = unchecked.isEmpty() ? null : unchecked.get(place);
+        TokenDigest digest = TokenDigest.of(shortEnough(token));
+        PendingCheck pending = new PendingCheck(asker.executor(), digest);
+        List<Waiting> before = unchecked.isEmpty() ? null : unchecked.get(pending);
         if (before != null) {
             before.add(new Waiting(asker, next));
             return;
         }
-        Verdict verdict = recall(memory.current(), digest);
+        Verdict verdict = recall(cache.current(), digest);
         counters.tokens().count(verdict != null);
         if (verdict != null) {
             tell(verdict, next);
         } else {
-            checkLater(token, place, new Waiting(asker, next));
+            checkLater(token, pending, new Waiting(asker, next));
         }
     }
 
-    private void checkLater(String token, Place place, Waiting first) {
+    private void checkLater(String token, PendingCheck pending, Waiting first) {
         List<Waiting> waiting = new ArrayList<>(1);
         waiting.add(first);
-        unchecked.put(place, waiting);
-        TokenMemory now = memory.current();
+        unchecked.put(pending, waiting);
+        TokenCache now = cache.current();
         boolean taken = pool.offer(() -> {
-            Verdict verdict = check(now, place.digest(), token);
-            place.loop().execute(() -> settle(place, verdict));
+            Verdict verdict = check(now, pending.digest(), token);
+            pending.loop().execute(() -> settle(pending, verdict));
         });
         if (!taken) {
-            unchecked.remove(place);
-            throw Challenges.overloaded();
+            unchecked.remove(pending);
+            throw overloaded();
         }
     }
 
-    private void settle(Place place, Verdict verdict) {
-        for (Waiting one : unchecked.remove(place)) {
+    private void settle(PendingCheck pending, Verdict verdict) {
+        for (Waiting one : unchecked.remove(pending)) {
             Responses.guard(one.asker(), () -> tell(verdict, one.next()));
         }
     }
 
     /** {@code null} for a token that is not remembered. */
-    private static Verdict recall(TokenMemory memory, TokenDigest digest) {
+    private static Verdict recall(TokenCache cache, TokenDigest digest) {
         try {
-            Caller caller = memory.recall(digest);
+            Caller caller = cache.recall(digest);
             return caller == null ? null : new Verdict(caller, null);
         } catch (RejectedToken e) {
             return new Verdict(null, e);
         }
     }
 
-    private static Verdict check(TokenMemory memory, TokenDigest digest, String token) {
+    private static Verdict check(TokenCache cache, TokenDigest digest, String token) {
         try {
-            return new Verdict(memory.check(digest, token), null);
+            return new Verdict(cache.check(digest, token), null);
         } catch (RejectedToken e) {
             return new Verdict(null, e);
         } catch (RuntimeException e) {
             // Whoever waits has to be answered, also if this is a bug.
             SafeLog.error(LOG, "A token could not be checked", e);
-            return new Verdict(null, RejectedToken.forNow(null, "the token cannot be checked"));
+            return new Verdict(null, RejectedToken.temporary(null, "the token cannot be checked"));
         }
     }
 
@@ -149,11 +150,109 @@ final class BearerCredentials implements Credentials {
 
     @Override
     public ProblemException missing() {
-        return Challenges.missing();
+        return missingToken();
     }
 
-    @Override
-    public ProblemException lacking(String scope) {
-        return Challenges.lacking(scope);
+    private void tell(Verdict verdict, Consumer<Caller> next) {
+        RejectedToken rejected = verdict.rejected();
+        if (rejected != null) {
+            counters.refused().count(rejected.fault());
+            throw rejected(rejected);
+        }
+        next.accept(verdict.caller());
+    }
+
+    /** The token of a request as it is written there. */
+    private String token(Request request) {
+        try {
+            return tokenOf(request);
+        } catch (ProblemException e) {
+            counters.refused().count(TokenFault.MALFORMED);
+            throw e;
+        }
+    }
+
+    /**
+     * The token, {@code null} if there is none.
+     *
+     * @throws ProblemException 401 if there are two, of another scheme, or too long to be looked at
+     */
+    static String tokenOf(Request request) {
+        List<String> values = request.headers(HeaderNames.AUTHORIZATION);
+        List<String> offered = request.header(HeaderNames.WEB_SOCKET_PROTOCOL) == null
+                ? List.of()
+                : WebSocketHandshake.offered(request).stream()
+                        .filter(BearerCredentials::isToken)
+                        .toList();
+        if (values.isEmpty() && offered.isEmpty()) {
+            return null;
+        }
+        if (values.size() + offered.size() > 1) {
+            throw invalid("given more than once");
+        }
+        return values.isEmpty() ? ofSubprotocol(offered.get(0)) : ofHeader(values.get(0));
+    }
+
+    /** Whether a subprotocol is none, but a token. */
+    public static boolean isToken(String subprotocol) {
+        return subprotocol.startsWith(SUBPROTOCOL);
+    }
+
+    private static String ofSubprotocol(String protocol) {
+        try {
+            byte[] token = Base64.getUrlDecoder().decode(protocol.substring(SUBPROTOCOL.length()));
+            return shortEnough(new String(token, StandardCharsets.ISO_8859_1));
+        } catch (IllegalArgumentException e) {
+            throw invalid("the token in the subprotocol is not in base64url");
+        }
+    }
+
+    private static String ofHeader(String value) {
+        if (!value.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+            throw invalid("of another scheme than Bearer");
+        }
+        return shortEnough(value.substring(SCHEME.length()));
+    }
+
+    /**
+     * The token itself.
+     *
+     * @throws ProblemException 401 if it is too long to be looked at
+     */
+    private static String shortEnough(String token) {
+        if (token.length() > CHARACTERS_MAX) {
+            throw invalid("the token is longer than " + CHARACTERS_MAX + " characters");
+        }
+        return token;
+    }
+
+    /** Nothing was said where a token is needed. */
+    static ProblemException missingToken() {
+        return new ProblemException(
+                        ProblemType.UNAUTHORIZED, "Authorization: missing (expected: Bearer and a token, once)")
+                .with(CHALLENGE, "Bearer");
+    }
+
+    /** @param reason printable ASCII without quotes */
+    static ProblemException invalid(String reason) {
+        return new ProblemException(ProblemType.UNAUTHORIZED, "Authorization: " + reason)
+                .with(CHALLENGE, "Bearer error=\"invalid_token\", error_description=\"" + reason + "\"");
+    }
+
+    static ProblemException lacking(String scope) {
+        return new ProblemException(ProblemType.INSUFFICIENT_SCOPE, "the token lacks the scope " + scope)
+                .with(CHALLENGE, "Bearer error=\"insufficient_scope\", scope=\"" + scope + "\"");
+    }
+
+    /** With {@code Retry-After} where the same token may be verified later: a client then keeps what it wanted to do. */
+    private static ProblemException rejected(RejectedToken token) {
+        ProblemException problem = invalid(token.getMessage());
+        return token.isWorthAnotherTry() ? problem.retryAfter(KEY_RETRY_SECONDS) : problem;
+    }
+
+    private static ProblemException overloaded() {
+        return new ProblemException(ProblemType.OVERLOADED, "too many tokens are waiting to be checked")
+                .retryAfter(RETRY_SECONDS)
+                .shed(ShedReason.TOKENS);
     }
 }

@@ -19,12 +19,12 @@ public final class ClaimedCredentials implements Credentials {
     private static final String HEADER = "X-User-Id";
     private static final String PARAMETER = "user";
     private static final String IN_QUERY = "the user in the address, percent-encoded, as ?user=J%C3%B6rg";
-    private static final Caller NOBODY = new Caller(null, Set.of(), true);
+    private static final Caller ANONYMOUS = new Caller(null, Set.of(), true);
 
     @Override
     public void identify(Request request, Responder responder, Runnable next) {
         String user = user(request);
-        request.setCaller(user == null ? NOBODY : new Caller(user, Set.of(), true));
+        request.setCaller(user == null ? ANONYMOUS : new Caller(user, Set.of(), true));
         next.run();
     }
 
@@ -61,10 +61,5 @@ public final class ClaimedCredentials implements Credentials {
     @Override
     public ProblemException missing() {
         return ProblemException.field(PARAMETER, "user: missing (expected: the header X-User-Id, or ?user=)");
-    }
-
-    @Override
-    public ProblemException lacking(String scope) {
-        throw new IllegalStateException("everyone has the scope " + scope);
     }
 }

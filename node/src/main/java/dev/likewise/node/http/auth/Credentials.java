@@ -23,6 +23,27 @@ public interface Credentials extends Identification {
     /** The problem of a request that needs a user and names none. */
     ProblemException missing();
 
-    /** The problem of a request whose caller lacks a scope. */
-    ProblemException lacking(String scope);
+    /**
+     * The user of a request that needs one.
+     *
+     * @throws ProblemException if it names none
+     */
+    default String requireUser(Request request) {
+        String user = request.caller().user();
+        if (user == null) {
+            throw missing();
+        }
+        return user;
+    }
+
+    /**
+     * Sees to it that a caller may do what not everybody may.
+     *
+     * @throws ProblemException 401 for nobody in particular, 403 for one who lacks the scope
+     */
+    default void requireScope(Request request, String scope) {
+        if (!request.caller().has(scope)) {
+            throw request.caller().user() == null ? missing() : BearerCredentials.lacking(scope);
+        }
+    }
 }

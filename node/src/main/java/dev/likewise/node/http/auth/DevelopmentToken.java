@@ -59,7 +59,7 @@ public record DevelopmentToken(
      * @throws KeyFileException if the file cannot be used
      */
     public String signed(Path secretFile) throws KeyFileException {
-        byte[] secret = KeyReader.secret(secretFile);
+        byte[] secret = KeySet.secret(secretFile);
         try {
             JWSObject token = new JWSObject(
                     new JWSHeader.Builder(JWSAlgorithm.HS256)

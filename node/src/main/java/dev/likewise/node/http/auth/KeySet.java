@@ -1,17 +1,68 @@
 package dev.likewise.node.http.auth;
 
+import com.nimbusds.jose.Algorithm;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyOperation;
+import com.nimbusds.jose.jwk.KeyUse;
+import com.nimbusds.jose.jwk.OctetSequenceKey;
+import com.nimbusds.jose.jwk.RSAKey;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** All keys whose signatures are believed. Immutable. */
+/** All keys whose signatures are verified. Immutable. */
 final class KeySet {
     /** How many keys one token is tried with, so that a bad one does not cost more than a few signatures. */
     static final int TRIES_MAX = 4;
 
+    private static final Logger LOG = LoggerFactory.getLogger(KeySet.class);
+    private static final int KEYS_MAX = 100;
+
+    /** As long as the hash of HS256: RFC 7518, section 3.2. */
+    private static final int SECRET_BYTES_MIN = 32;
+
+    /** RFC 7518, section 3.3. */
+    private static final int RSA_BITS_MIN = 2_048;
+
     private final List<TokenKey> keys;
 
-    KeySet(List<TokenKey> keys) {
+    /**
+     * A key, bound to the one algorithm that it is used with: no token can choose another. Safe for all threads.
+     *
+     * @param id its {@code kid}; empty if it has none
+     * @param algorithm HS256, RS256 or ES256
+     * @param verifier knows the key
+     */
+    private record TokenKey(String id, JWSAlgorithm algorithm, JWSVerifier verifier) {
+        /** Whether this key signed the token. Takes from microseconds (HS256) to milliseconds (ES256). */
+        boolean signed(JWSObject token) {
+            try {
+                return token.verify(verifier);
+            } catch (JOSEException e) {
+                return false;
+            }
+        }
+    }
+
+    private KeySet(List<TokenKey> keys) {
         this.keys = List.copyOf(keys);
     }
 
@@ -21,7 +72,8 @@ final class KeySet {
      *
      * @throws RejectedToken if there are none
      */
-    List<TokenKey> candidates(JWSHeader header) throws RejectedToken {
+    boolean hasSigned(JWSObject token) throws RejectedToken {
+        JWSHeader header = token.getHeader();
         String id = header.getKeyID();
         List<TokenKey> found = keys.stream()
                 .filter(key -> key.algorithm().equals(header.getAlgorithm()))
@@ -32,10 +84,136 @@ final class KeySet {
             throw RejectedToken.of(
                     TokenFault.KEY, id == null ? "no key for the algorithm" : "no key of that id for the algorithm");
         }
-        return found;
+        return found.stream().anyMatch(key -> key.signed(token));
     }
 
     int size() {
         return keys.size();
+    }
+
+    /** All keys of both files. Blocks. */
+    static KeySet read(JwtSettings settings) throws KeyFileException {
+        List<TokenKey> keys = new ArrayList<>();
+        if (settings.secretFile().isPresent()) {
+            SecretFile file = secretFile(settings.secretFile().get());
+            keys.add(secretKey(file, secret(file)));
+        }
+        if (settings.jwksFile().isPresent()) {
+            keys.addAll(setKeys(settings.jwksFile().get()));
+        }
+        return new KeySet(keys);
+    }
+
+    /** The secret in a file, long enough for HS256. Blocks. */
+    static byte[] secret(Path path) throws KeyFileException {
+        return secret(secretFile(path));
+    }
+
+    private static SecretFile secretFile(Path path) {
+        return new SecretFile("jwt-secret-file", path, "a file with at least " + SECRET_BYTES_MIN + " bytes of secret");
+    }
+
+    private static byte[] secret(SecretFile file) throws KeyFileException {
+        byte[] secret = file.read();
+        if (secret.length < SECRET_BYTES_MIN) {
+            throw file.wrong("holds " + secret.length + " bytes", null);
+        }
+        return secret;
+    }
+
+    private static TokenKey secretKey(SecretFile file, byte[] secret) throws KeyFileException {
+        try {
+            return new TokenKey("", JWSAlgorithm.HS256, new MACVerifier(secret));
+        } catch (JOSEException e) {
+            throw file.wrong("holds no secret that HS256 can use", e);
+        }
+    }
+
+    private static List<TokenKey> setKeys(Path path) throws KeyFileException {
+        SecretFile file = new SecretFile(
+                "jwt-jwks-file", path, "a JWK set with RSA keys of 2048 bits or more, P-256 or oct keys");
+        List<JWK> found = parse(file);
+        if (found.size() > KEYS_MAX) {
+            throw file.wrong("holds " + found.size() + " keys, more than " + KEYS_MAX, null);
+        }
+        List<TokenKey> usable = new ArrayList<>();
+        for (JWK key : found) {
+            String why = addTo(usable, key);
+            if (!why.isEmpty()) {
+                LOG.warn("jwt-jwks-file: skips the key '{}', {}", key.getKeyID(), why);
+            }
+        }
+        if (usable.isEmpty()) {
+            throw file.wrong("holds no key that can be used", null);
+        }
+        return usable;
+    }
+
+    private static List<JWK> parse(SecretFile file) throws KeyFileException {
+        String text = new String(file.read(), StandardCharsets.UTF_8);
+        try {
+            return JWKSet.parse(text).getKeys();
+        } catch (ParseException | RuntimeException e) {
+            // Not with the parser's message: it may quote what is secret.
+            throw file.wrong("is not a JWK set", null);
+        }
+    }
+
+    /**
+     * Adds a key if signatures can be checked with it.
+     *
+     * @return why not, without anything secret; empty if it was added
+     */
+    private static String addTo(List<TokenKey> keys, JWK key) {
+        JWSAlgorithm algorithm = algorithm(key);
+        if (algorithm == null) {
+            return "neither RSA nor P-256 nor oct";
+        }
+        Algorithm named = key.getAlgorithm();
+        if (named != null && !named.getName().equals(algorithm.getName())) {
+            return "whose alg is not " + algorithm;
+        }
+        if (key.getKeyUse() != null && !key.getKeyUse().equals(KeyUse.SIGNATURE)) {
+            return "whose use is not sig";
+        }
+        if (key.getKeyOperations() != null && !key.getKeyOperations().contains(KeyOperation.VERIFY)) {
+            return "whose key_ops lack verify";
+        }
+        if (isShort(key)) {
+            return "which is too short";
+        }
+        try {
+            String id = key.getKeyID() == null ? "" : key.getKeyID();
+            keys.add(new TokenKey(id, algorithm, verifier(key)));
+            return "";
+        } catch (JOSEException e) {
+            return "which cannot be used";
+        }
+    }
+
+    private static JWSAlgorithm algorithm(JWK key) {
+        if (key instanceof RSAKey) {
+            return JWSAlgorithm.RS256;
+        }
+        if (key instanceof ECKey curve && Curve.P_256.equals(curve.getCurve())) {
+            return JWSAlgorithm.ES256;
+        }
+        return key instanceof OctetSequenceKey ? JWSAlgorithm.HS256 : null;
+    }
+
+    private static boolean isShort(JWK key) {
+        if (key instanceof RSAKey) {
+            return key.size() < RSA_BITS_MIN;
+        }
+        return key instanceof OctetSequenceKey && key.size() < SECRET_BYTES_MIN * Byte.SIZE;
+    }
+
+    private static JWSVerifier verifier(JWK key) throws JOSEException {
+        if (key instanceof RSAKey rsa) {
+            return new RSASSAVerifier(rsa.toRSAPublicKey());
+        }
+        return key instanceof ECKey curve
+                ? new ECDSAVerifier(curve.toECPublicKey())
+                : new MACVerifier(key.toOctetSequenceKey().toByteArray());
     }
 }

@@ -4,15 +4,23 @@ import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.util.Base64URL;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import java.text.ParseException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a token is believed: RFC 7515, 7519 and the advice of RFC 8725. Keys come from files alone, never from what
+ * Decides whether a token is verified: RFC 7515, 7519 and the advice of RFC 8725. Keys come from files alone, never from what
  * the token's own header carries or points to. Immutable; safe for all threads.
  */
 final class TokenVerifier {
@@ -21,31 +29,55 @@ final class TokenVerifier {
     /** Others are signed for another purpose: log-outs, events, proofs of possession. */
     private static final Set<String> TYPES = Set.of("jwt", "at+jwt", "application/jwt", "application/at+jwt");
 
-    private final KeySet keys;
-    private final Claims claims;
+    /** {@code none} is among what the parser takes for no header of a signed token. */
+    private static final String UNREADABLE =
+            "the header of the token cannot be read, or it names none of HS256, RS256 and ES256";
+    /** Beyond this a date is meant to be in milliseconds, or is nonsense; the year 33658. */
+    private static final double SECONDS_MAX = 1e12;
 
-    TokenVerifier(KeySet keys, Claims claims) {
-        this.keys = keys;
-        this.claims = claims;
+    private final KeySet keys;
+
+    private final Optional<String> issuer;
+    private final Optional<String> audience;
+    private final long leewayMillis;
+
+    /** Reads the key files. Blocks. */
+    TokenVerifier(JwtSettings settings) throws KeyFileException {
+        this.keys = KeySet.read(settings);
+        this.issuer = settings.issuer();
+        this.audience = settings.audience();
+        this.leewayMillis = settings.leewayMillis();
     }
 
     /** What a token proves, whenever that is. Takes from microseconds to tens of milliseconds. */
-    Believed verify(String token) throws RejectedToken {
-        if (!TokenForm.isSound(token)) {
+    VerifiedToken verify(String token) throws RejectedToken {
+        if (!isCanonical(token)) {
             throw RejectedToken.of("the token is not three parts of base64url");
         }
         JWSObject parsed = parse(token);
         requireUsual(parsed.getHeader());
-        List<TokenKey> candidates = keys.candidates(parsed.getHeader());
-        if (candidates.stream().noneMatch(key -> key.signed(parsed))) {
+        if (!keys.hasSigned(parsed)) {
             throw RejectedToken.of(TokenFault.SIGNATURE, "the signature is not right");
         }
-        return claims.read(payload(parsed));
+        return checkClaims(payload(parsed));
     }
 
-    /** {@code none} is among what the parser takes for no header of a signed token. */
-    private static final String UNREADABLE =
-            "the header of the token cannot be read, or it names none of HS256, RS256 and ES256";
+    /** Whether the token is three parts of base64url (RFC 7515, 7.1). Nimbus decodes leniently, but a token must have only one spelling. */
+    private static boolean isCanonical(String token) {
+        String[] parts = token.split("\\.", 4);
+        return parts.length == 3 && Arrays.stream(parts).allMatch(TokenVerifier::isCanonicalPart);
+    }
+
+    private static boolean isCanonicalPart(String part) {
+        try {
+            return !part.isEmpty()
+                    && Base64URL.encode(Base64.getUrlDecoder().decode(part))
+                            .toString()
+                            .equals(part);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
 
     private static JWSObject parse(String token) throws RejectedToken {
         try {
@@ -79,5 +111,141 @@ final class TokenVerifier {
             // falls through: it is no object that can be read
         }
         throw RejectedToken.of("the token is not a JSON object");
+    }
+
+    /**
+     * What they prove.
+     *
+     * @param claims as JSON has them
+     */
+    private VerifiedToken checkClaims(Map<String, Object> claims) throws RejectedToken {
+        if (issuer.isPresent() && !issuer.get().equals(claims.get("iss"))) {
+            throw RejectedToken.of(TokenFault.ISSUER, "the token is of another issuer");
+        }
+        if (audience.isPresent() && !audiences(claims.get("aud")).contains(audience.get())) {
+            throw RejectedToken.of(TokenFault.AUDIENCE, "the token is for another audience");
+        }
+        Object expires = claims.get("exp");
+        if (expires == null) {
+            throw RejectedToken.of("the token never expires");
+        }
+        Object notBefore = claims.get("nbf");
+        return new VerifiedToken(
+                new Caller(user(claims.get("sub")), scopes(claims.get("scope")), false, millis(expires) + leewayMillis),
+                notBefore == null ? Long.MIN_VALUE : millis(notBefore) - leewayMillis);
+    }
+
+    private static Set<Object> audiences(Object claim) {
+        return claim instanceof List<?> several
+                ? Set.copyOf(several.stream().filter(String.class::isInstance).toList())
+                : claim == null ? Set.of() : Set.of(claim);
+    }
+
+    private static String user(Object subject) throws RejectedToken {
+        if (!(subject instanceof String user)) {
+            throw RejectedToken.of("the token names no user in sub");
+        }
+        try {
+            return Ids.check("sub", user);
+        } catch (IllegalArgumentException e) {
+            throw RejectedToken.of("the sub of the token is no user id");
+        }
+    }
+
+    /** One text with spaces, as RFC 8693 has it, or an array of texts, as some identity servers write it. */
+    private static Set<String> scopes(Object claim) throws RejectedToken {
+        Set<String> scopes = new HashSet<>();
+        for (Object words : claim instanceof List<?> several ? several : claim == null ? List.of() : List.of(claim)) {
+            if (!(words instanceof String text)) {
+                throw RejectedToken.of("the scope of the token is neither a text nor an array of texts");
+            }
+            scopes.addAll(List.of(text.trim().split(" +", -1)));
+        }
+        scopes.remove("");
+        return Set.copyOf(scopes);
+    }
+
+    /** A NumericDate, which may have a fraction. */
+    private static long millis(Object date) throws RejectedToken {
+        if (!(date instanceof Number number) || !(Math.abs(number.doubleValue()) < SECONDS_MAX)) {
+            throw RejectedToken.of("a date of the token is not one");
+        }
+        return (long) Math.floor(number.doubleValue() * 1_000);
+    }
+
+    /**
+     * What a token proves, and when.
+     *
+     * @param caller whom it stands for, and until when
+     * @param fromMillis the first moment at which it is good, leeway included
+     */
+    record VerifiedToken(Caller caller, long fromMillis) {
+        /**
+         * The caller.
+         *
+         * @param nowMillis the time of day
+         * @throws RejectedToken if the token is not good at this moment
+         */
+        Caller at(long nowMillis) throws RejectedToken {
+            if (caller.isOver(nowMillis)) {
+                throw RejectedToken.of(TokenFault.EXPIRED, "the token has expired");
+            }
+            if (nowMillis < fromMillis) {
+                throw RejectedToken.temporary(TokenFault.EARLY, "the token is not valid yet");
+            }
+            return caller;
+        }
+    }
+
+    /**
+     * A token that is not verified. Without a stack trace: hostile clients must not be able to make it expensive, and it is
+     * remembered.
+     */
+    static final class RejectedToken extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final TokenFault fault;
+        private final boolean permanent;
+
+        private RejectedToken(TokenFault fault, String reason, boolean permanent) {
+            super(reason, null, false, false);
+            this.fault = fault;
+            this.permanent = permanent;
+        }
+
+        /** As {@link #of(TokenFault, String)}, of one that is malformed. */
+        static RejectedToken of(String reason) {
+            return of(TokenFault.MALFORMED, reason);
+        }
+
+        /**
+         * One that these keys never believe.
+         *
+         * @param fault what it is counted as
+         * @param reason a fixed text, printable ASCII without quotes: it goes into a header
+         */
+        static RejectedToken of(TokenFault fault, String reason) {
+            return new RejectedToken(fault, reason, true);
+        }
+
+        /** One that may be verified later, with the same keys. */
+        static RejectedToken temporary(TokenFault fault, String reason) {
+            return new RejectedToken(fault, reason, false);
+        }
+
+        /** What it is counted as; {@code null} if that is no fault of the token. */
+        TokenFault fault() {
+            return fault;
+        }
+
+        /** Whether these keys never believe it. */
+        boolean isPermanent() {
+            return permanent;
+        }
+
+        /** Whether this node may believe the same token later: the key that signed it may be on its way. */
+        boolean isWorthAnotherTry() {
+            return !permanent || fault == TokenFault.KEY || fault == TokenFault.SIGNATURE;
+        }
     }
 }

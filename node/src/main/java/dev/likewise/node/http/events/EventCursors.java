@@ -1,6 +1,7 @@
 package dev.likewise.node.http.events;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.likes.Cursor;
@@ -8,8 +9,8 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.replication.feed.FeedPosition;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -103,7 +104,7 @@ final class EventCursors {
 
     /** What is wrong with a cursor that is not of this replica. */
     private ProblemException ofAnother(String text) {
-        Optional<ReplicaId> owner = candidates().stream()
+        Optional<ReplicaId> owner = view.members().asMap().keySet().stream()
                 .filter(replica -> cursors.open(list(replica), text).isPresent())
                 .findFirst();
         if (owner.isEmpty()) {
@@ -124,10 +125,6 @@ final class EventCursors {
                         + " (expected: a cursor of this node's own feed)");
     }
 
-    private List<ReplicaId> candidates() {
-        return new ArrayList<>(view.members().asMap().keySet());
-    }
-
     /**
      * What comes next is not kept any more.
      *
@@ -145,5 +142,43 @@ final class EventCursors {
     private static ProblemException unknown() {
         return ProblemException.field(
                 AFTER, "after: not a cursor of this feed (expected: the cursor of an event, 0, end, or none)");
+    }
+
+    /**
+     * What a consumer has seen.
+     *
+     * @param log of the log
+     * @param told of which retired replicas it was told, as hashes: that a replica is retired stands in the table of members and
+     *     in no log, and the table does not say since when
+     */
+    record EventCursor(FeedPosition log, SortedSet<Long> told) {
+        EventCursor {
+            told = Collections.unmodifiableSortedSet(told);
+        }
+
+        /** At a place in the log, told of nobody. */
+        static EventCursor at(FeedPosition log) {
+            return new EventCursor(log, Collections.emptySortedSet());
+        }
+
+        /** At another place in the log. */
+        EventCursor with(FeedPosition other) {
+            return new EventCursor(other, told);
+        }
+
+        /** Told of these, too. */
+        EventCursor telling(Collection<ReplicaId> retired) {
+            SortedSet<Long> more = new TreeSet<>(told);
+            retired.forEach(replica -> more.add(hash(replica)));
+            return new EventCursor(log, more);
+        }
+
+        boolean isTold(ReplicaId retired) {
+            return told.contains(hash(retired));
+        }
+
+        private static long hash(ReplicaId replica) {
+            return SubjectHash.of(replica.toString());
+        }
     }
 }

@@ -3,32 +3,55 @@ package dev.likewise.node.http.events;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.http.likes.Authors;
+import dev.likewise.node.http.events.EventCursors.EventCursor;
+import dev.likewise.node.http.likes.Answers;
+import dev.likewise.node.http.likes.LikeReader;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.replication.feed.FeedEvent;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The feed, a page at a time. Safe for all threads; blocks, but for {@link #isNewBehind}. */
+/** The feed, a page at a time. Safe for all threads; blocks, but for {@link #hasNewAfter}. */
 final class EventFeed {
+    private static final String REPLICA_RETIRED = "replica_retired";
+
+    private static final int USUAL_BYTES = 512;
+    private static final byte[] CURSOR = JsonBytes.ascii("{\"cursor\":\"");
+    private static final byte[] EVENT_ID = JsonBytes.ascii("\",\"event_id\":\"");
+    private static final byte[] TYPE = JsonBytes.ascii("\",\"type\":\"");
+    private static final byte[] POST = JsonBytes.ascii("\",\"post\":");
+    private static final byte[] USER = JsonBytes.ascii(",\"user\":");
+    private static final byte[] DELTA = JsonBytes.ascii(",\"delta\":");
+    private static final byte[] AUTHOR = JsonBytes.ascii(",\"post_author\":");
+    private static final byte[] AT = JsonBytes.ascii(",\"at\":\"");
+    private static final byte[] VERSION = JsonBytes.ascii("\",\"version\":\"");
+    private static final byte[] REGION = JsonBytes.ascii("\",\"region\":\"");
+    private static final byte[] REPLICA = JsonBytes.ascii("\",\"replica\":\"");
+    private static final byte[] NOTHING_MOVED =
+            JsonBytes.ascii("\",\"post\":null,\"delta\":0,\"at\":null,\"version\":null,\"region\":\"");
+    private static final byte[] END = JsonBytes.ascii("\"}");
+
     private final EventLog log;
     private final NodeView view;
     private final EventCursors cursors;
-    private final Authors authors;
+    private final LikeReader reader;
 
-    EventFeed(EventLog log, NodeView view, EventCursors cursors, Authors authors) {
+    EventFeed(EventLog log, NodeView view, EventCursors cursors, LikeReader reader) {
         this.log = log;
         this.view = view;
         this.cursors = cursors;
-        this.authors = authors;
+        this.reader = reader;
     }
 
     /** Whether there may be something to be told to whoever is here; a guess from memory. */
-    boolean isNewBehind(EventCursor cursor) {
+    boolean hasNewAfter(EventCursor cursor) {
         return cursor.log().isBefore(log.end()) || isUntold(cursor);
     }
 
@@ -47,14 +70,11 @@ final class EventFeed {
     EventPage page(EventCursor after, int limit) {
         FeedPage page = read(after, limit);
         List<EventLine> lines = new ArrayList<>(page.entries().size());
-        Map<String, Optional<String>> named = new HashMap<>();
+        Map<String, Optional<String>> authors = new HashMap<>();
         for (FeedPage.Entry entry : page.entries()) {
             String post = entry.event().key().subject().id();
             String cursor = cursors.text(after.with(entry.after()));
-            lines.add(new EventLine(
-                    cursor,
-                    EventJson.type(entry.event()),
-                    EventJson.of(view.self(), cursor, entry.event(), named.computeIfAbsent(post, authors::of))));
+            lines.add(line(cursor, entry.event(), authors.computeIfAbsent(post, reader::author)));
         }
         EventCursor next = after.with(page.next());
         // Whoever is told of a retirement reads counts again, so it comes behind all that is in them already.
@@ -81,10 +101,77 @@ final class EventFeed {
                 }
                 at = at.telling(List.of(retired));
                 String cursor = cursors.text(at);
-                lines.add(new EventLine(
-                        cursor, EventJson.REPLICA_RETIRED, EventJson.retired(view.self(), cursor, retired)));
+                lines.add(retiredLine(cursor, retired));
             }
         }
         return new EventPage(lines, at, false);
+    }
+
+    /** A move of this replica's credit. */
+    private EventLine line(String cursor, FeedEvent event, Optional<String> author) {
+        String type = event.type().name().toLowerCase(Locale.ROOT);
+        FeedEvent.Place place = event.place();
+        String id = view.self() + ":" + place.shard() + "." + place.seq() + "." + place.row();
+        JsonBytes json = begin(cursor, id, type);
+        json.raw(POST).string(event.key().subject().id());
+        json.raw(USER).string(event.key().member());
+        json.raw(DELTA).plain(Integer.toString(event.delta()));
+        author.ifPresent(name -> json.raw(AUTHOR).string(name));
+        json.raw(AT).plain(Answers.rfc3339(event.stamp().time()));
+        json.raw(VERSION).plain(event.stamp().toString());
+        return new EventLine(cursor, type, end(json.raw(REGION), view.self()));
+    }
+
+    /** That a replica's part moves without events from now on. */
+    private EventLine retiredLine(String cursor, ReplicaId retired) {
+        JsonBytes json = begin(cursor, view.self() + ":" + retired, REPLICA_RETIRED);
+        return new EventLine(cursor, REPLICA_RETIRED, end(json.raw(NOTHING_MOVED), retired));
+    }
+
+    private static JsonBytes begin(String cursor, String id, String type) {
+        JsonBytes json = new JsonBytes(USUAL_BYTES);
+        json.raw(CURSOR).plain(cursor);
+        json.raw(EVENT_ID).plain(id);
+        return json.raw(TYPE).plain(type);
+    }
+
+    private static JsonBytes end(JsonBytes json, ReplicaId replica) {
+        json.plain(replica.region());
+        return json.raw(REPLICA).plain(replica.toString()).raw(END);
+    }
+
+    /**
+     * Some consecutive events.
+     *
+     * @param lines in order
+     * @param next where to go on
+     * @param more whether there is more now; there may be although no line came
+     */
+    record EventPage(List<EventLine> lines, EventCursor next, boolean more) {
+        EventPage {
+            lines = List.copyOf(lines);
+        }
+    }
+
+    /**
+     * One event as consumers get it.
+     *
+     * @param cursor where to go on for whoever has seen it
+     * @param type its name
+     * @param json the whole event
+     */
+    record EventLine(String cursor, String type, JsonBytes json) {
+        private static final byte[] ID = JsonBytes.ascii("id: ");
+        private static final byte[] EVENT = JsonBytes.ascii("\nevent: ");
+        private static final byte[] DATA = JsonBytes.ascii("\ndata: ");
+        private static final byte[] END = JsonBytes.ascii("\n\n");
+
+        /** As a server-sent event (WHATWG HTML, section 9.2). */
+        byte[] serverSent() {
+            JsonBytes event = new JsonBytes(json.length() + cursor.length() + type.length() + 32);
+            event.raw(ID).plain(cursor);
+            event.raw(EVENT).plain(type);
+            return event.raw(DATA).raw(json.toBytes()).raw(END).toBytes();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.node.http.events.EventCursors.EventCursor;
+import dev.likewise.node.http.events.EventFeed.EventPage;
 import dev.likewise.node.http.server.BodyStream;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
@@ -29,8 +31,8 @@ final class EventFollower implements StreamedBody {
     /** {@code null} once it is on its way. */
     private EventPage first;
 
-    private EventCursor behind;
-    /** Something is known to be behind the cursor. */
+    private EventCursor cursor;
+    /** Something is known to be cursor the cursor. */
     private boolean more;
 
     private BodyStream out;
@@ -67,11 +69,11 @@ final class EventFollower implements StreamedBody {
 
     private void arrived(EventPage read) {
         reading = false;
-        behind = read.next();
+        cursor = read.next();
         more = read.more();
         read.lines().forEach(line -> out.write(line.serverSent()));
         out.flush();
-        look();
+        poll();
     }
 
     ScheduledExecutorService loop() {
@@ -79,10 +81,10 @@ final class EventFollower implements StreamedBody {
     }
 
     /** Reads on, if there is something to read and room for it. */
-    void look() {
-        if (!reading && !ended && out.isWritable() && (more || feed.isNewBehind(behind))) {
-            EventCursor after = behind;
-            // Where there is no room in the pool, the next look tries again.
+    void poll() {
+        if (!reading && !ended && out.isWritable() && (more || feed.hasNewAfter(cursor))) {
+            EventCursor after = cursor;
+            // Where there is no room in the pool, the next poll tries again.
             reading = pool.offer(() -> read(after));
         }
     }
@@ -95,14 +97,14 @@ final class EventFollower implements StreamedBody {
             // It is told why when it comes back with its cursor.
             loop().execute(() -> out.end());
         } catch (RuntimeException e) {
-            LOG.debug("Events are looked for again with the next look", e);
+            LOG.debug("Events could not be read; the next poll tries again", e);
             loop().execute(() -> reading = false);
         }
     }
 
     @Override
     public void writable() {
-        look();
+        poll();
     }
 
     /** Shows that the connection lives, and how far the log was looked through: events may be few and far between. */
@@ -111,7 +113,7 @@ final class EventFollower implements StreamedBody {
             out.end();
         } else if (out.isWritable()) {
             out.write(ID);
-            out.write(JsonBytes.ascii(cursors.text(behind)));
+            out.write(JsonBytes.ascii(cursors.text(cursor)));
             out.write(BEAT);
             out.flush();
         }

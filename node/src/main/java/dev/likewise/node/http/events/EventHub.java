@@ -12,15 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Who follows the events. Ten times a second all are asked on their event loops to look whether the log is longer, which
+ * Who follows the events. Ten times a second all are asked on their event loops to poll whether the log is longer, which
  * compares a number a shard: so taps need not know of followers, and what following costs does not depend on taps.
  */
 public final class EventHub implements AutoCloseable {
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     private static final long BEAT_MILLIS = 15_000;
     private static final int RETRY_SECONDS = 5;
 
-    private final FollowSettings settings;
+    private final int followersMax;
     private final AtomicInteger following = new AtomicInteger();
 
     private final Map<ScheduledExecutorService, Followers> loops = new ConcurrentHashMap<>();
@@ -29,14 +29,14 @@ public final class EventHub implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-events"));
 
     /** A hub that does not tick yet. */
-    public EventHub(FollowSettings settings) {
-        this.settings = settings;
+    public EventHub(int followersMax) {
+        this.followersMax = followersMax;
     }
 
     /** Begins to tick. */
     public void start() {
         ticker.scheduleWithFixedDelay(
-                () -> loops.values().forEach(at -> at.looks.forAll()), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                () -> loops.values().forEach(at -> at.polls.forAll()), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         ticker.scheduleWithFixedDelay(
                 () -> loops.values().forEach(at -> at.beats.forAll()), BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -44,12 +44,12 @@ public final class EventHub implements AutoCloseable {
     /** Those on one event loop. */
     private static final class Followers {
         private final LoopMembers<EventFollower> here;
-        private final LoopMembers<EventFollower>.Round looks;
+        private final LoopMembers<EventFollower>.Round polls;
         private final LoopMembers<EventFollower>.Round beats;
 
         Followers(ScheduledExecutorService loop) {
             here = new LoopMembers<>(loop);
-            looks = here.round(EventFollower::look);
+            polls = here.round(EventFollower::poll);
             beats = here.round(EventFollower::beat);
         }
     }
@@ -60,14 +60,14 @@ public final class EventHub implements AutoCloseable {
      * @throws ProblemException 503 if there are too many
      */
     void requireRoom() {
-        if (following.get() >= settings.followersMax()) {
-            throw new ProblemException(ProblemType.OVERLOADED, "too many follow the events")
+        if (following.get() >= followersMax) {
+            throw new ProblemException(ProblemType.OVERLOADED, "too many clients follow the events")
                     .retryAfter(RETRY_SECONDS)
                     .shed(ShedReason.FOLLOWERS);
         }
     }
 
-    /** Has a follower look and beat until {@link #leave}. On its loop. */
+    /** Has a follower poll and beat until {@link #leave}. On its loop. */
     void enter(EventFollower follower) {
         following.incrementAndGet();
         loops.computeIfAbsent(follower.loop(), Followers::new).here.enter(follower);

@@ -1,25 +1,29 @@
 package dev.likewise.node.http.events;
 
-import dev.likewise.node.http.auth.Users;
-import dev.likewise.node.http.likes.PageLimit;
+import dev.likewise.node.api.EventLog;
+import dev.likewise.node.http.events.EventCursors.EventCursor;
+import dev.likewise.node.http.events.EventFeed.EventLine;
+import dev.likewise.node.http.events.EventFeed.EventPage;
+import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Status;
 import java.io.ByteArrayOutputStream;
-import java.time.Clock;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * {@code GET /v1/events}: a page of the feed, or the feed from there on. Whoever has the scope sees all of it, hidden counts
  * too: it is for the systems behind, not for users.
  */
-final class EventsRoute implements Route {
+public final class EventsRoute implements Route {
     private static final String SCOPE = "events:read";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final String MORE = "Likewise-More";
@@ -35,17 +39,18 @@ final class EventsRoute implements Route {
     private final EventHub hub;
     private final EventFeed feed;
     private final EventCursors cursors;
-    private final Users users;
-    private final ReadPool pool;
-    private final Clock clock;
+    private final Services services;
 
-    EventsRoute(EventHub hub, EventFeed feed, EventCursors cursors, Users users, ReadPool pool, Clock clock) {
+    private EventsRoute(EventHub hub, EventLog log, Services services) {
         this.hub = hub;
-        this.feed = feed;
-        this.cursors = cursors;
-        this.users = users;
-        this.pool = pool;
-        this.clock = clock;
+        this.cursors = new EventCursors(log, services.view());
+        this.feed = new EventFeed(log, services.view(), cursors, services.reader());
+        this.services = services;
+    }
+
+    /** The line of the routing table. */
+    public static RouteSpec spec(EventHub hub, EventLog log, Services services) {
+        return RouteSpec.get("/v1/events", Media.NDJSON, new EventsRoute(hub, log, services));
     }
 
     @Override
@@ -55,18 +60,18 @@ final class EventsRoute implements Route {
 
     @Override
     public void handle(Request request, Responder responder) {
-        int limit = PageLimit.of(request, PageLimit.MAX);
+        int limit = Cursor.limit(request, Cursor.LIMIT_MAX);
         String after = request.query().text(EventCursors.AFTER);
         String last = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
-        users.requireScope(request, SCOPE);
+        services.credentials().requireScope(request, SCOPE);
         if (wantsStream(request)) {
             hub.requireRoom();
             // A browser that connects again asks for the address that it was given, and says in the header where it
             // was.
             String from = last == null || last.isEmpty() ? after : last;
-            pool.run(responder, () -> responder.respond(stream(request, first(from, limit))));
+            services.respondFromDisk(responder, () -> stream(request, first(from, limit)));
         } else {
-            pool.run(responder, () -> responder.respond(lines(first(after, limit))));
+            services.respondFromDisk(responder, () -> lines(first(after, limit)));
         }
     }
 
@@ -99,9 +104,7 @@ final class EventsRoute implements Route {
     }
 
     private Response stream(Request request, EventPage first) {
-        return Response.stream(
-                EVENTS,
-                new EventFollower(
-                        hub, feed, cursors, pool, () -> request.caller().isOver(clock.millis()), first));
+        BooleanSupplier expired = () -> request.caller().isOver(services.clock().millis());
+        return Response.stream(EVENTS, new EventFollower(hub, feed, cursors, services.pool(), expired, first));
     }
 }

@@ -1,11 +1,39 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.TapOutcome;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
+import dev.likewise.node.http.server.Json;
+import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.Status;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -17,43 +45,39 @@ final class BatchRoute implements Route {
     private static final int RETRY_SECONDS = 1;
 
     private final Services services;
-    private final TapFields fields;
     private final int batchesMax;
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger running = new AtomicInteger();
 
     /** @param batchesMax the most batches that run at once */
     BatchRoute(Services services, int batchesMax) {
         this.services = services;
-        this.fields = new TapFields(services);
+
         this.batchesMax = batchesMax;
     }
 
     @Override
     public void admit(Request request) {
-        services.users().requireClaim(request);
-        if (services.taps().refusal().isPresent()) {
-            throw TapService.notWritable(services.taps());
+        if (services.credentials().areMissing(request)) {
+            throw services.credentials().missing();
         }
-        if (services.taps().isBusy()) {
-            throw TapService.overloaded();
-        }
-        if (underWay.get() >= batchesMax) {
+        services.taps().requireRoomForBatch();
+        if (running.get() >= batchesMax) {
             throw tooMany();
         }
     }
 
     @Override
     public void handle(Request request, Responder responder) {
-        services.users().requireScope(request, SCOPE);
-        if (underWay.incrementAndGet() > batchesMax) {
-            underWay.decrementAndGet();
+        services.credentials().requireScope(request, SCOPE);
+        if (running.incrementAndGet() > batchesMax) {
+            running.decrementAndGet();
             throw tooMany();
         }
-        Batch batch = new Batch(services, responder, underWay::decrementAndGet);
+        Batch batch = new Batch(responder);
         try {
-            services.pool().run(responder, () -> batch.start(request.body(), fields, request.readAfter()));
+            services.pool().run(responder, () -> batch.start(request.body(), request.readAfter()));
         } catch (ProblemException shed) {
-            underWay.decrementAndGet();
+            running.decrementAndGet();
             throw shed;
         }
     }
@@ -62,5 +86,280 @@ final class BatchRoute implements Route {
         return new ProblemException(ProblemType.OVERLOADED, "too many batches are under way")
                 .retryAfter(RETRY_SECONDS)
                 .shed(ShedReason.BATCHES);
+    }
+
+    /**
+     * One batch, from its lines to its answer. A read thread reads the lines and looks for their receipts. Then the batch submits its
+     * taps on the responder's executor, in the order of the lines and at most {@link #WINDOW} at once, so that single taps find room in
+     * the mailboxes between them.
+     */
+    private final class Batch {
+        /** The most taps of a batch that wait for their answer. */
+        static final int WINDOW = 1_024;
+
+        private static final int LINES_MAX = 10_000;
+        private static final long PAUSE_MILLIS = 5;
+        private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+        private static final Set<String> FIELDS =
+                Set.of("user", "post", "action", "key", TapService.AGE_FIELD, TapService.TIME_FIELD);
+
+        /** @param number from 1, as in the body */
+        private record Line(int number, TapRequest tap) {}
+
+        private final Responder responder;
+
+        private final List<Line> lines = new ArrayList<>();
+        private final Map<ClaimedKey, Integer> firstLines = new HashMap<>();
+        /** Lines that repeat an earlier line under the same key, and the number of that line. */
+        private final Map<Line, Integer> repeats = new LinkedHashMap<>();
+
+        private final List<Runnable> claims = new ArrayList<>();
+
+        private int next;
+        private int underWay;
+        private boolean pausing;
+        private long lastTaken;
+
+        private final Map<Integer, String> rejected = new TreeMap<>();
+        private int accepted;
+        private int changed;
+        private Stamp highest = Stamp.NEVER;
+
+        /** Two lines are the same tap if both are equal. */
+        private record ClaimedKey(String user, ReceiptKey key, long fingerprint) {}
+
+        Batch(Responder responder) {
+            this.responder = responder;
+        }
+
+        /**
+         * Reads the lines and begins to submit them. Blocks for the disk.
+         *
+         * @param arrivedAfter see {@link TapRequest.Age}
+         * @throws ProblemException 413 if there are too many lines
+         */
+        void start(byte[] body, long arrivedAfter) {
+            try {
+                int number = 0;
+                for (byte[] text : lines(body)) {
+                    number++;
+                    if (text.length > 0) {
+                        read(number, text, arrivedAfter);
+                    }
+                }
+            } catch (RuntimeException e) {
+                end();
+                throw e;
+            }
+            lastTaken = System.nanoTime();
+            responder.executor().execute(this::proceed);
+        }
+
+        /** The lines without their ends. Blank lines count, so that numbers stay right. */
+        private static List<byte[]> lines(byte[] body) {
+            List<byte[]> lines = new ArrayList<>();
+            int from = 0;
+            while (from < body.length) {
+                int to = from;
+                while (to < body.length && body[to] != '\n') {
+                    to++;
+                }
+                if (lines.size() == LINES_MAX) {
+                    throw new ProblemException(
+                            ProblemType.CONTENT_TOO_LARGE,
+                            "the batch has more lines than " + LINES_MAX + ": send it in parts");
+                }
+                int end = to > from && body[to - 1] == '\r' ? to - 1 : to;
+                lines.add(Arrays.copyOfRange(body, from, end));
+                from = to + 1;
+            }
+            return lines;
+        }
+
+        private void read(int number, byte[] text, long arrivedAfter) {
+            try {
+                Line line = new Line(number, tap(JsonFields.read(text), arrivedAfter));
+                if (line.tap().receiptKey().isEmpty() || isNew(line)) {
+                    lines.add(line);
+                }
+            } catch (ProblemException problem) {
+                rejected.put(number, problem.getMessage());
+            }
+        }
+
+        private TapRequest tap(JsonFields json, long arrivedAfter) {
+            json.requireOnly(FIELDS);
+            String user = Query.checkedId("user", json.text("user"));
+            String post = Query.checkedId("post", json.text("post"));
+            json.require("action");
+            boolean like = json.oneOf("action", "", "like", "unlike").equals("like");
+            TapRequest.Age age = services.taps().age(json, arrivedAfter);
+            Optional<ReceiptKey> key =
+                    json.has("key") ? Optional.of(TapService.receiptKey("key", json.text("key"))) : Optional.empty();
+            return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key);
+        }
+
+        /** Claims the line's key; false if the line needs no tap, because it repeats an earlier one or is rejected. */
+        private boolean isNew(Line line) {
+            TapRequest tap = line.tap();
+            ReceiptKey key = tap.receiptKey().orElseThrow();
+            Integer first = firstLines.putIfAbsent(new ClaimedKey(tap.user(), key, tap.fingerprint()), line.number());
+            if (first != null) {
+                repeats.put(line, first);
+                return false;
+            }
+            Optional<Runnable> claim = services.taps().claimNow(tap);
+            if (claim.isEmpty()) {
+                reject(
+                        line,
+                        Outcome.REFUSED,
+                        "key: a tap under it is not answered yet, or it is given with another tap here");
+                return false;
+            }
+            claims.add(claim.get());
+            Optional<Receipt> receipt = services.taps().receipt(tap);
+            if (receipt.isEmpty()) {
+                return true;
+            }
+            if (receipt.get().fingerprint() == tap.fingerprint()) {
+                taken(line, Outcome.REPLAYED, receipt.get().outcome());
+            } else {
+                reject(line, Outcome.REFUSED, "key: given before, with another tap");
+            }
+            return false;
+        }
+
+        private void proceed() {
+            pausing = false;
+            while (next < lines.size() && underWay < WINDOW && !pausing) {
+                submit(lines.get(next));
+            }
+            if (next == lines.size() && underWay == 0) {
+                answer();
+            }
+        }
+
+        private void submit(Line line) {
+            switch (services.taps().offer(new Pending(line))) {
+                case TAKEN -> {
+                    next++;
+                    underWay++;
+                    lastTaken = System.nanoTime();
+                }
+                case OVERLOADED -> {
+                    if (System.nanoTime() - lastTaken > PATIENCE_NANOS) {
+                        next++;
+                        refuse(line, TapService.overloaded());
+                    } else {
+                        pausing = true;
+                        CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, responder.executor())
+                                .execute(this::proceed);
+                    }
+                }
+                case NOT_WRITABLE -> {
+                    next++;
+                    refuse(line, services.taps().notWritable());
+                }
+            }
+        }
+
+        /** One line that a writer has. */
+        private final class Pending extends PendingTap {
+            private final Line line;
+
+            Pending(Line line) {
+                super(line.tap());
+                this.line = line;
+            }
+
+            @Override
+            public Executor executor() {
+                return responder.executor();
+            }
+
+            @Override
+            public void complete(TapResult result) {
+                if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+                    reject(line, Outcome.REFUSED, TapService.clockRefused().getMessage());
+                } else {
+                    TapOutcome outcome = TapOutcome.of(request(), result, result.columns());
+                    taken(line, TapService.counted(outcome.kind()), outcome);
+                }
+                done();
+            }
+
+            @Override
+            public void fail(String reason) {
+                refuse(line, TapService.unknown(reason));
+                done();
+            }
+
+            private void done() {
+                underWay--;
+                if (!pausing) {
+                    proceed();
+                }
+            }
+        }
+
+        private void count(Line line, Outcome outcome) {
+            services.counters().taps().count(Via.BATCH, line.tap().like(), outcome);
+        }
+
+        private void taken(Line line, Outcome counted, TapOutcome outcome) {
+            count(line, counted);
+            accepted++;
+            changed += outcome.kind() == TapOutcome.Kind.CHANGED ? 1 : 0;
+            highest = outcome.version().isAfter(highest) ? outcome.version() : highest;
+        }
+
+        private void refuse(Line line, ProblemException problem) {
+            services.counters().sheds().count(problem.shed());
+            reject(line, TapService.counted(problem), problem.type().title() + ": " + problem.getMessage());
+        }
+
+        private void reject(Line line, Outcome counted, String detail) {
+            count(line, counted);
+            rejected.put(line.number(), detail);
+        }
+
+        private void answer() {
+            Responses.guard(responder, () -> {
+                repeats.forEach((line, first) -> {
+                    String detail = rejected.get(first);
+                    if (detail == null) {
+                        count(line, Outcome.REPLAYED);
+                        accepted++;
+                    } else {
+                        reject(line, Outcome.REFUSED, detail);
+                    }
+                });
+                end();
+                responder.respond(Response.of(Status.OK, Answers.TAP, json()));
+            });
+        }
+
+        /** Releases the keys, before the answer: the client's next batch must find them free. */
+        private void end() {
+            claims.forEach(Runnable::run);
+            claims.clear();
+            running.decrementAndGet();
+        }
+
+        private byte[] json() {
+            return Json.object(json -> {
+                json.writeNumberField("accepted", accepted);
+                json.writeNumberField("changed", changed);
+                json.writeArrayFieldStart("rejected");
+                for (Map.Entry<Integer, String> line : rejected.entrySet()) {
+                    json.writeStartObject();
+                    json.writeNumberField("line", line.getKey());
+                    json.writeStringField("detail", line.getValue());
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+                json.writeStringField("version", highest.equals(Stamp.NEVER) ? null : highest.toString());
+            });
+        }
     }
 }

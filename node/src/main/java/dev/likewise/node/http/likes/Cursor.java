@@ -24,6 +24,9 @@ import javax.crypto.spec.SecretKeySpec;
  * list, cluster or user; somebody who forges one gets no further than by reading the list.
  */
 public final class Cursor {
+    /** The most rows on a page. */
+    public static final int LIMIT_MAX = 1_000;
+
     private static final String PARAMETER = "cursor";
     private static final String ALGORITHM = "HmacSHA256";
     private static final byte FORMAT = 1;
@@ -116,5 +119,22 @@ public final class Cursor {
     private static ProblemException unknown() {
         return ProblemException.field(
                 PARAMETER, "cursor: not one of this list (expected: the next_cursor of an answer, or none)");
+    }
+
+    /**
+     * The page size that a request asks for, from 1 to {@link #LIMIT_MAX}.
+     *
+     * @throws ProblemException 400 if {@code limit} is not in that range
+     */
+    public static int limit(Request request, int byDefault) {
+        String text = request.query().text("limit");
+        if (text == null) {
+            return byDefault;
+        }
+        int limit = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
+        if (limit < 1 || limit > LIMIT_MAX) {
+            throw ProblemException.field("limit", "limit: not a page's size (expected: 1 to " + LIMIT_MAX + ")");
+        }
+        return limit;
     }
 }

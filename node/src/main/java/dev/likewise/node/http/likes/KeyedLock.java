@@ -1,15 +1,11 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -54,25 +50,5 @@ public final class KeyedLock<K> {
             return queue;
         });
         next.forEach(work -> work.accept(() -> release(key)));
-    }
-
-    /** As {@link #acquire(Object, Consumer)}; the response releases the key. */
-    void acquire(K key, Responder responder, Consumer<Responder> work) {
-        acquire(key, release -> work.accept(new Releasing(responder, release, new AtomicBoolean())));
-    }
-
-    private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
-        @Override
-        public Executor executor() {
-            return responder.executor();
-        }
-
-        @Override
-        public void respond(Response response) {
-            responder.respond(response);
-            if (released.compareAndSet(false, true)) {
-                release.run();
-            }
-        }
     }
 }

@@ -3,9 +3,12 @@ package dev.likewise.node.http.likes;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;
@@ -13,6 +16,10 @@ import java.util.List;
 
 /** The public port's routing table. */
 public final class LikesApi {
+    /** How many posts may be asked for at once. */
+    public static final int POSTS_MAX = 200;
+
+    private static final int RETRY_SECONDS = 1;
     private static final HeaderBlock NO_STORE = HeaderBlock.of("Cache-Control", "no-store");
 
     private LikesApi() {}
@@ -21,34 +28,65 @@ public final class LikesApi {
     public static List<RouteSpec> routes(Services services, int batchesMax) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
+        CountRoutes counts = new CountRoutes(services);
+        ListRoutes lists = new ListRoutes(services);
+        InspectRoutes inspect = new InspectRoutes(services);
         return List.of(
                 TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", services),
-                OnceJoined.of(view, RouteSpec.get("/v1/posts/{post}/likes", new CountRoute(services))),
-                OnceJoined.of(view, RouteSpec.get("/v1/posts/{post}/likers", new LikersRoute(services))),
-                OnceJoined.of(view, RouteSpec.get("/v1/likes", CountsRoute.byQuery(services))),
-                OnceJoined.of(
-                        view,
-                        RouteSpec.changeWithBody(HttpMethod.POST, "/v1/likes:lookup", CountsRoute.byBody(services))),
+                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likes", counts::count)),
+                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likers", lists::likers)),
+                onceJoined(view, RouteSpec.get("/v1/likes", counts::page)),
+                onceJoined(view, RouteSpec.changeWithBody(HttpMethod.POST, "/v1/likes:lookup", counts::lookup)),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", new BatchRoute(services, batchesMax)),
-                OnceJoined.of(view, RouteSpec.get("/v1/me/liked", new LikedRoute(services))),
-                OnceJoined.of(view, RouteSpec.get("/v1/me/likes", new MyLikesRoute(services))),
+                onceJoined(view, RouteSpec.get("/v1/me/liked", counts::liked)),
+                onceJoined(view, RouteSpec.get("/v1/me/likes", lists::myLikes)),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", services),
-                OnceJoined.of(view, RouteSpec.get("/v1/me/likes/{post}", new MyLikeRoute(services))),
+                onceJoined(view, RouteSpec.get("/v1/me/likes/{post}", counts::myLike)),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", services),
-                RouteSpec.get("/v1/posts/{post}/vector", new VectorRoute(services)),
-                RouteSpec.get("/v1/posts/{post}/edges/{user}", new EdgeRoute(services)),
-                OnceJoined.of(view, RouteSpec.get("/v1/posts/{post}/settings", settings::ofPost)),
+                RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
+                RouteSpec.get("/v1/posts/{post}/edges/{user}", inspect::register),
+                onceJoined(view, RouteSpec.get("/v1/posts/{post}/settings", settings::ofPost)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/posts/{post}/settings", settings::changePost),
-                OnceJoined.of(view, RouteSpec.get("/v1/me/settings", settings::ofViewer)),
+                onceJoined(view, RouteSpec.get("/v1/me/settings", settings::ofViewer)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::changeViewer),
-                RouteSpec.get("/v1/regions", new RegionsRoute(view)),
+                RouteSpec.get("/v1/regions", inspect::regions),
                 RouteSpec.get("/v1/ping", Media.NONE, LikesApi::ping));
     }
 
     private static void ping(Request request, Responder responder) {
         responder.respond(Response.empty(Status.NO_CONTENT, NO_STORE));
+    }
+
+    /** Makes a route answer 503 while the node joins. A node that lacks its cluster's data, or is empty and has met no peer, would show counts that begin at 0. */
+    public static RouteSpec onceJoined(NodeView view, RouteSpec spec) {
+        return new RouteSpec(
+                spec.method(), spec.template(), spec.media(), spec.body(), new OnceJoined(view, spec.route()));
+    }
+
+    private record OnceJoined(NodeView view, Route route) implements Route {
+        @Override
+        public void admit(Request request) {
+            if (view.isJoining()) {
+                throw new ProblemException(
+                                ProblemType.NOT_READABLE,
+                                view.notReadable().orElse("joining: this node fetches what its cluster has")
+                                        + "; ask another")
+                        .retryAfter(RETRY_SECONDS);
+            }
+            route.admit(request);
+        }
+
+        @Override
+        public void handle(Request request, Responder responder) {
+            route.handle(request, responder);
+        }
+
+        @Override
+        public List<Media> alternatives() {
+            return route.alternatives();
+        }
     }
 }

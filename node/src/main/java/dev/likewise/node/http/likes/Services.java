@@ -1,74 +1,43 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.Reads;
-import dev.likewise.node.api.Receipts;
-import dev.likewise.node.api.Taps;
-import dev.likewise.node.http.auth.Users;
+import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
+import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import java.time.Clock;
+import java.util.function.Supplier;
 
 /**
- * What the routes work with.
+ * What the routes of the public port share.
  *
- * @param taps takes taps
- * @param reads counts and registers
- * @param receipts answers that were kept
- * @param view the node itself
- * @param users who asks
- * @param pool for reads that may block
- * @param samples first likers, remembered for a second
- * @param cursors where lists go on
- * @param authors who has written what
- * @param hidden whose counts are shown to whom
- * @param inFlight idempotency keys under way
- * @param counters what is counted
- * @param clock the nodes' clock, as the answers' {@code Date} has it
+ * @param pool runs reads that may block
+ * @param clock the time of day, as in the {@code Date} header
  */
 public record Services(
-        Taps taps,
-        Reads reads,
-        Receipts receipts,
+        TapService taps,
+        LikeReader reader,
         NodeView view,
-        Users users,
+        Credentials credentials,
+        LikersVisibility likersVisibility,
         ReadPool pool,
-        Samples samples,
-        Cursor cursors,
-        Authors authors,
-        HiddenCounts hidden,
-        InFlight inFlight,
         HttpCounters counters,
         Clock clock) {
-    /** Whether a post's likes are in several shards, so that none of them knows its count. */
-    boolean isSpread() {
-        return view.placement().spread() > 1;
+    /** The services of a node. */
+    public static Services of(
+            HttpBackend backend, Credentials credentials, LikersVisibility likersVisibility, ReadPool pool) {
+        HttpCounters counters = backend.observed().counters();
+        LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
+        TapService taps = new TapService(backend, reader, pool);
+        return new Services(
+                taps, reader, backend.view(), credentials, likersVisibility, pool, counters, backend.clock());
     }
 
-    /** Those of a node. */
-    public static Services of(
-            Taps taps,
-            Reads reads,
-            Receipts receipts,
-            NodeView view,
-            Users users,
-            ReadPool pool,
-            HttpCounters counters,
-            Clock clock) {
-        Authors authors = new Authors(reads);
-        return new Services(
-                taps,
-                reads,
-                receipts,
-                view,
-                users,
-                pool,
-                new Samples(reads, counters.samples()),
-                new Cursor(view.cluster()),
-                authors,
-                new HiddenCounts(reads, authors),
-                new InFlight(),
-                counters,
-                clock);
+    /** Makes a response on a read thread, and sends it. */
+    public void respondFromDisk(Responder responder, Supplier<Response> response) {
+        pool.run(responder, () -> responder.respond(response.get()));
     }
 }

@@ -1,6 +1,11 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
@@ -8,11 +13,15 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.Status;
+import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code /v1/posts/{post}/settings}: who has written a post, and whether its count is hidden. {@code /v1/me/settings}: whether
@@ -33,53 +42,45 @@ final class SettingsRoutes {
 
     void ofPost(Request request, Responder responder) {
         String post = request.pathId("post");
-        services.pool()
-                .run(
-                        responder,
-                        () -> responder.respond(answer(
-                                post,
-                                services.authors().of(post),
-                                services.hidden().isPresent(HiddenCounts.ofPost(post)))));
+        services.respondFromDisk(
+                responder,
+                () -> postAnswer(post, services.reader().author(post), isSet(LikeReader.hideCountKey(post))));
     }
 
     void changePost(Request request, Responder responder) {
         String post = request.pathId("post");
-        services.users().requireScope(request, WRITE_SCOPE);
+        services.credentials().requireScope(request, WRITE_SCOPE);
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(AUTHOR, HIDE_COUNT));
         Optional<String> author = body.idOrNull(AUTHOR);
         body.require(HIDE_COUNT);
         boolean hide = body.flag(HIDE_COUNT, false);
         // Two at once would each take back the other's author.
-        locks.acquire(
-                post,
-                responder,
-                mine -> Responses.guard(
-                        mine,
-                        () -> services.pool()
-                                .run(mine, () -> changePost(request.readAfter(), post, author, hide, mine))));
+        locks.acquire(post, release -> {
+            Responder releasing = new Releasing(responder, release, new AtomicBoolean());
+            Runnable change = () -> write(
+                    postChanges(request, post, author, hide).iterator(), releasing, postAnswer(post, author, hide));
+            Responses.guard(releasing, () -> services.pool().run(releasing, change));
+        });
     }
 
-    private void changePost(long readAfter, String post, Optional<String> author, boolean hide, Responder responder) {
-        List<Choices.Choice> choices = authorChoices(post, author);
-        choices.add(new Choices.Choice(HiddenCounts.ofPost(post), hide));
-        new Choices(services, responder, readAfter, choices, () -> answer(post, author, hide)).write();
-    }
-
-    /** The new author first: should the rest fail, its stamp is the highest already. */
-    private List<Choices.Choice> authorChoices(String post, Optional<String> author) {
-        List<Choices.Choice> choices = new ArrayList<>();
-        author.ifPresent(id -> choices.add(new Choices.Choice(new RegisterKey(Authors.subject(post), id), true)));
-        for (PresentMember named : services.authors().named(post)) {
+    /** The new author comes first: if a later write fails, that author has the highest stamp already. May block. */
+    private List<TapRequest> postChanges(Request request, String post, Optional<String> author, boolean hide) {
+        List<PresentMember> before = services.reader().namedAuthors(post);
+        Subject authors = new Subject(Relation.AUTHOR, post);
+        List<TapRequest> changes = new ArrayList<>();
+        author.ifPresent(id -> changes.add(change(request, new RegisterKey(authors, id), true)));
+        for (PresentMember named : before) {
             if (!author.equals(Optional.of(named.member()))) {
-                choices.add(new Choices.Choice(new RegisterKey(Authors.subject(post), named.member()), false));
+                changes.add(change(request, new RegisterKey(authors, named.member()), false));
             }
         }
-        return choices;
+        changes.add(change(request, LikeReader.hideCountKey(post), hide));
+        return changes;
     }
 
-    private static Response answer(String post, Optional<String> author, boolean hide) {
-        return Response.of(Status.OK, Headers.PRIVATE, Json.object(json -> {
+    private static Response postAnswer(String post, Optional<String> author, boolean hide) {
+        return Response.of(Status.OK, Answers.PRIVATE, Json.object(json -> {
             json.writeStringField("post", post);
             json.writeStringField(AUTHOR, author.orElse(null));
             json.writeBooleanField(HIDE_COUNT, hide);
@@ -87,28 +88,77 @@ final class SettingsRoutes {
     }
 
     void ofViewer(Request request, Responder responder) {
-        String user = services.users().require(request);
-        services.pool()
-                .run(
-                        responder,
-                        () -> responder.respond(
-                                answer(user, services.hidden().isPresent(HiddenCounts.ofViewer(user)))));
+        String user = services.credentials().requireUser(request);
+        services.respondFromDisk(responder, () -> viewerAnswer(user, isSet(LikeReader.hideAllCountsKey(user))));
     }
 
     void changeViewer(Request request, Responder responder) {
-        String user = services.users().require(request);
+        String user = services.credentials().requireUser(request);
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(HIDE_COUNTS));
         body.require(HIDE_COUNTS);
         boolean hide = body.flag(HIDE_COUNTS, false);
-        List<Choices.Choice> choice = List.of(new Choices.Choice(HiddenCounts.ofViewer(user), hide));
-        new Choices(services, responder, request.readAfter(), choice, () -> answer(user, hide)).write();
+        TapRequest change = change(request, LikeReader.hideAllCountsKey(user), hide);
+        write(List.of(change).iterator(), responder, viewerAnswer(user, hide));
     }
 
-    private static Response answer(String user, boolean hide) {
-        return Response.of(Status.OK, Headers.PRIVATE, Json.object(json -> {
+    private static Response viewerAnswer(String user, boolean hide) {
+        return Response.of(Status.OK, Answers.PRIVATE, Json.object(json -> {
             json.writeStringField("user", user);
             json.writeBooleanField(HIDE_COUNTS, hide);
         }));
+    }
+
+    private boolean isSet(RegisterKey flag) {
+        return services.reader().register(flag).present();
+    }
+
+    private static TapRequest change(Request request, RegisterKey key, boolean present) {
+        return TapRequest.plain(key, present, new Age(0, request.readAfter(), System.nanoTime()));
+    }
+
+    /** Writes registers one after the other, and responds when all are durable. If one write fails, the earlier ones stay. The client repairs that by sending the request again. */
+    private void write(Iterator<TapRequest> changes, Responder responder, Response done) {
+        if (!changes.hasNext()) {
+            responder.respond(done);
+            return;
+        }
+        services.taps().submit(new PendingTap(changes.next()) {
+            @Override
+            public Executor executor() {
+                return responder.executor();
+            }
+
+            @Override
+            public void complete(TapResult result) {
+                Responses.guard(responder, () -> {
+                    if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+                        throw TapService.clockRefused();
+                    }
+                    write(changes, responder, done);
+                });
+            }
+
+            @Override
+            public void fail(String reason) {
+                responder.respond(TapService.unknown(reason).response());
+            }
+        });
+    }
+
+    /** Releases the lock of a post after the response. */
+    private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
+        @Override
+        public Executor executor() {
+            return responder.executor();
+        }
+
+        @Override
+        public void respond(Response response) {
+            responder.respond(response);
+            if (released.compareAndSet(false, true)) {
+                release.run();
+            }
+        }
     }
 }

@@ -1,12 +1,16 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.HttpCounters.TapCounters;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
@@ -20,8 +24,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Likes and unlikes as requests: {@code POST} and {@code DELETE /v1/posts/{post}/likes}, and {@code PUT} and {@code DELETE
@@ -31,19 +37,30 @@ import java.util.concurrent.Executor;
 final class TapRoute implements Route {
     private static final String POST = "post";
     private static final String USER = "user";
+    private static final Set<String> USER_ONLY = Set.of(USER);
+    private static final Set<String> USER_AND_POST = Set.of(USER, POST);
+
+    private static final String KEY_HEADER = "Idempotency-Key";
+    private static final String AGE_HEADER = "Likewise-Tap-Age";
+    private static final String TIME_HEADER = "Likewise-Tap-Time";
+    private static final int DIGITS_MAX = 15;
+
+    /** Enough for all but the ids. */
+    private static final int USUAL_BYTES = 224;
+
     /** Some clients send these headers with a POST and mean a DELETE. Nodes do not obey them. */
     private static final List<String> METHOD_OVERRIDES =
             List.of("x-http-method-override", "x-http-method", "x-method-override");
 
-    private final Services services;
-    private final TapFields fields;
+    private final Credentials credentials;
     private final TapService taps;
+    private final TapCounters counters;
     private final boolean like;
 
     private TapRoute(Services services, boolean like) {
-        this.services = services;
-        this.fields = new TapFields(services);
-        this.taps = new TapService(services);
+        this.credentials = services.credentials();
+        this.taps = services.taps();
+        this.counters = services.counters().taps();
         this.like = like;
     }
 
@@ -57,17 +74,52 @@ final class TapRoute implements Route {
         requireNothingElse(request);
         String post =
                 request.hasPath(POST) ? request.pathId(POST) : request.query().id(POST);
-        String user = services.users().require(request);
+        String user = credentials.requireUser(request);
         Session session = SessionToken.of(request, user);
         TapRequest tap = new TapRequest(
                 RegisterKey.like(post, user),
                 like,
                 !like && wantsStrict(request),
                 session.tapOn(post),
-                fields.age(request),
-                TapFields.key(request));
-        Answer answer = new Answer(tap, session, responder, services.counters().taps());
-        Responses.guard(answer, () -> taps.take(tap, answer));
+                age(request),
+                key(request));
+        HttpReply reply = new HttpReply(tap, session, responder, counters);
+        Responses.guard(reply, () -> taps.take(tap, reply));
+    }
+
+    /** Answers the request: 201 for a new like, else 200, with the session after the tap. */
+    private record HttpReply(TapRequest tap, Session session, Responder responder, TapCounters counters)
+            implements TapService.Reply {
+        @Override
+        public Executor executor() {
+            return responder.executor();
+        }
+
+        @Override
+        public String keyName() {
+            return KEY_HEADER;
+        }
+
+        @Override
+        public void taken(TapService.Answer answer) {
+            counters.count(Via.HTTP, tap.like(), answer.counted());
+            boolean created = answer.outcome().liked() && answer.outcome().kind() == TapOutcome.Kind.CHANGED;
+            JsonBytes json =
+                    new JsonBytes(USUAL_BYTES + tap.post().length() + tap.user().length());
+            Answers.tap(json.raw('{'), answer).raw('}');
+            Response response = Response.of(created ? Status.CREATED : Status.OK, Answers.TAP, json)
+                    .with(Answers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));
+            if (tap.strict()) {
+                response.with(TapService.APPLIED, TapService.STRICT);
+            }
+            responder.respond(answer.replayed() ? response.with(TapService.REPLAYED, "true") : response);
+        }
+
+        @Override
+        public void refuse(ProblemException problem) {
+            counters.count(Via.HTTP, tap.like(), TapService.counted(problem));
+            responder.refuse(problem);
+        }
     }
 
     /**
@@ -77,7 +129,7 @@ final class TapRoute implements Route {
     private void requireNothingElse(Request request) {
         String is =
                 like ? "this request is a like; DELETE takes one back" : "this request takes a like back; POST likes";
-        request.query().requireOnly(request.hasPath(POST) ? Set.of(USER) : Set.of(USER, POST), is);
+        request.query().requireOnly(request.hasPath(POST) ? USER_ONLY : USER_AND_POST, is);
         for (String header : METHOD_OVERRIDES) {
             if (request.header(header) != null) {
                 throw ProblemException.field(header, header + ": not obeyed (" + is + ")");
@@ -105,35 +157,49 @@ final class TapRoute implements Route {
         return false;
     }
 
-    /** Answers the request: 201 for a new like, else 200, with the session after the tap. */
-    private record Answer(TapRequest tap, Session session, Responder responder, TapCounters counters)
-            implements TapService.Reply {
-        @Override
-        public Executor executor() {
-            return responder.executor();
-        }
+    /** @throws ProblemException 400 if a header is no age or no time */
+    private Age age(Request request) {
+        long millis = number(request.onlyHeader(HeaderNames.TAP_AGE, AGE_HEADER));
+        String time = request.onlyHeader(HeaderNames.TAP_TIME, TIME_HEADER);
+        taps.requireAge(AGE_HEADER, millis);
+        return time == null
+                ? new Age(TimeUnit.MILLISECONDS.toMicros(millis), request.readAfter(), System.nanoTime())
+                : taps.ageByTime(TIME_HEADER, number(time), millis, request.readAfter());
+    }
 
-        @Override
-        public String keyName() {
-            return TapFields.KEY_HEADER;
+    /** The number in a header; 0 without the header, -1 if it is no number. */
+    private static long number(String text) {
+        if (text == null) {
+            return 0;
         }
+        boolean digits = !text.isEmpty() && text.length() <= DIGITS_MAX;
+        for (int i = 0; digits && i < text.length(); i++) {
+            digits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return digits ? Long.parseLong(text) : -1;
+    }
 
-        @Override
-        public void taken(TapAnswer answer) {
-            counters.count(Via.HTTP, tap.like(), answer.counted());
-            boolean created = answer.outcome().liked() && answer.outcome().kind() == TapOutcome.Kind.CHANGED;
-            Response response = Response.of(created ? Status.CREATED : Status.OK, Headers.TAP, answer.json())
-                    .with(Headers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));
-            if (tap.strict()) {
-                response.with(TapService.APPLIED, TapService.STRICT);
+    /** @throws ProblemException 400 if the header is no key */
+    private static Optional<ReceiptKey> key(Request request) {
+        String text = request.onlyHeader(HeaderNames.IDEMPOTENCY_KEY, KEY_HEADER);
+        return text == null ? Optional.empty() : Optional.of(TapService.receiptKey(KEY_HEADER, unquoted(text.trim())));
+    }
+
+    /** The key may be a string by RFC 8941, section 3.3.3: in quotes, with a backslash before quotes and backslashes. */
+    private static String unquoted(String text) {
+        if (!text.startsWith("\"")) {
+            return text;
+        }
+        StringBuilder inside = new StringBuilder();
+        for (int i = 1; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' && i == text.length() - 1) {
+                return inside.toString();
+            } else if (c == '"') {
+                break;
             }
-            responder.respond(answer.replayed() ? response.with(TapService.REPLAYED, "true") : response);
+            inside.append(c == '\\' && i + 1 < text.length() ? text.charAt(++i) : c);
         }
-
-        @Override
-        public void refuse(ProblemException problem) {
-            counters.count(Via.HTTP, tap.like(), TapAnswer.counted(problem));
-            responder.refuse(problem);
-        }
+        throw ProblemException.field(KEY_HEADER, KEY_HEADER + ": a quote that does not end where the value does");
     }
 }

@@ -1,38 +1,71 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps;
-import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.http.server.HttpCounters.TapCounters;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responses;
 import dev.likewise.replication.replica.Outcome.TapResult;
-import java.util.List;
+import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Takes taps, whichever way they came: as a request, as a message of a socket, or as a line of a batch. A tap under an idempotency
- * key that was answered before gets the same answer again. Safe for all threads.
+ * Takes taps from requests, sockets and batches. It checks their age, keeps idempotency keys, refuses a strict unlike
+ * without a like, and gives the tap to the node. A tap whose key was answered before gets the same answer again, from
+ * its {@link Receipt}. Safe for all threads.
  */
 public final class TapService {
+    /** The age of a tap in a JSON object, in milliseconds. */
+    public static final String AGE_FIELD = "age_ms";
+    /** The time of a tap in a JSON object, in milliseconds since 1970. */
+    public static final String TIME_FIELD = "tapped_at";
+
     static final String APPLIED = "Preference-Applied";
     static final String STRICT = "handling=strict";
     static final String REPLAYED = "Idempotent-Replayed";
     private static final int RETRY_SECONDS = 1;
+
+    private static final int KEY_CHARACTERS_MAX = 128;
+    /** Clients know the nodes' clock to the second. A smaller difference says nothing about the way of the tap. */
+    private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
+
+    /** How long a tap waits for an earlier tap with the same idempotency key. */
+    private static final long KEY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Taps taps;
+    private final Receipts receipts;
+    private final NodeView view;
+    private final Clock clock;
+    private final LikeReader reader;
+    private final ReadPool pool;
+
+    /** The idempotency keys of taps that have no answer yet. The server's limit for requests bounds their number. */
+    private final Map<Claim, CompletableFuture<Void>> claims = new ConcurrentHashMap<>();
 
     /** Gets the answer to one tap: either {@link #taken} or {@link #refuse} is called, once. */
     public interface Reply extends Awaiting {
@@ -40,101 +73,86 @@ public final class TapService {
         String keyName();
 
         /** The tap is durable. */
-        void taken(TapAnswer answer);
-    }
-
-    private final Services services;
-    private final TapFields fields;
-
-    public TapService(Services services) {
-        this.services = services;
-        this.fields = new TapFields(services);
+        void taken(Answer answer);
     }
 
     /**
-     * The age of a tap that came by a socket.
+     * What the user is told of a tap.
      *
-     * @param arrivedAfter see {@link Age}
-     * @throws ProblemException if it is no age
+     * @param key the register of the like
+     * @param hidden whether the user must not see the count
+     * @param replayed whether this is the answer to an earlier tap with the same idempotency key
+     * @param current for a replayed answer: whether the user likes the post now, if that has changed since
      */
-    public Age age(JsonFields tap, long arrivedAfter) {
-        return fields.age(tap, arrivedAfter);
+    public record Answer(
+            RegisterKey key, TapOutcome outcome, boolean hidden, boolean replayed, Optional<Boolean> current) {
+
+        /**
+         * The user's session after the tap. Only a tap that was written just now is surely the user's last one; the session may know a
+         * newer one than a superseded or replayed answer.
+         */
+        public Session addTo(Session session) {
+            long postHash = SubjectHash.of(key.subject().id());
+            HybridTimestamp time = outcome.version().time();
+            Session.Tap known = session.tapOn(postHash);
+            boolean written = !replayed && outcome.kind() != TapOutcome.Kind.SUPERSEDED;
+            boolean last = written || time.compareTo(known == null ? HybridTimestamp.ZERO : known.time()) > 0;
+            return last ? session.after(new Session.Tap(postHash, time, outcome.liked())) : session;
+        }
+
+        /** The label of this answer in metrics. */
+        public TapCounters.Outcome counted() {
+            return replayed ? TapCounters.Outcome.REPLAYED : TapService.counted(outcome.kind());
+        }
+    }
+
+    TapService(HttpBackend backend, LikeReader reader, ReadPool pool) {
+        this.taps = backend.taps();
+        this.receipts = backend.receipts();
+        this.view = backend.view();
+        this.clock = backend.clock();
+        this.reader = reader;
+        this.pool = pool;
     }
 
     /**
-     * Takes a tap that came by a socket.
+     * Takes a tap. Never blocks.
      *
-     * @param id the idempotency key
-     * @throws ProblemException if the tap is refused; {@code reply} is not called then
+     * @throws ProblemException if the tap is refused at once; {@code reply} is not called then
      */
-    public void take(String post, String user, boolean like, Session session, Age age, String id, Reply reply) {
-        ReceiptKey key = TapFields.key(reply.keyName(), id);
-        take(
-                new TapRequest(
-                        RegisterKey.like(post, user), like, false, session.tapOn(post), age, Optional.of(key)),
-                reply);
-    }
-
-    /** See {@link #take(String, String, boolean, Session, Age, String, Reply)}. */
-    void take(TapRequest tap, Reply reply) {
+    public void take(TapRequest tap, Reply reply) {
         if (tap.receiptKey().isPresent()) {
-            services.inFlight()
-                    .claim(tap, reply, claimed -> services.pool().run(claimed, () -> takeOnce(tap, claimed)));
+            claimAndTake(tap, reply, System.nanoTime() + KEY_WAIT_NANOS);
         } else if (tap.strict()) {
-            services.pool().run(reply, () -> submit(tap, reply));
+            pool.run(reply, () -> checkAndSubmit(tap, reply));
         } else {
-            submit(services.taps(), new Pending(tap, reply));
+            submit(new Pending(tap, reply));
         }
     }
 
-    /** Answers with the receipt, if there is one, or else submits the tap. Blocks for the disk. */
-    private void takeOnce(TapRequest tap, Reply reply) {
-        Optional<Receipt> found =
-                services.receipts().find(tap.user(), tap.receiptKey().orElseThrow());
-        if (found.isEmpty()) {
-            submit(tap, reply);
-            return;
+    /**
+     * Gives a tap to the node.
+     *
+     * @throws ProblemException 503 if the node did not take it; then no answer comes
+     */
+    void submit(PendingTap tap) {
+        switch (offer(tap)) {
+            case TAKEN -> {}
+            case OVERLOADED -> throw overloaded();
+            case NOT_WRITABLE -> throw notWritable();
         }
-        Receipt receipt = found.get();
-        if (receipt.fingerprint() != tap.fingerprint()) {
-            throw ProblemException.field(
-                    ProblemType.IDEMPOTENCY_KEY_REUSED,
-                    reply.keyName(),
-                    reply.keyName() + ": given before, with another request");
-        }
-        if (receipt.outcome().kind() == TapOutcome.Kind.NOT_LIKED) {
-            throw notLiked().with(REPLAYED, "true");
-        }
-        reply.taken(replay(tap, receipt.outcome()));
-    }
-
-    private TapAnswer replay(TapRequest tap, TapOutcome first) {
-        Register register =
-                services.reads().registers(List.of(tap.key())).get(0).register();
-        SessionOverlay now = SessionOverlay.of(register, tap.lastTap());
-        boolean moved = now.bySession() || !register.stamp().equals(first.version());
-        TapOutcome outcome = first.count() != TapOutcome.COUNT_UNKNOWN
-                ? first
-                : new TapOutcome(
-                        first.kind(),
-                        first.liked(),
-                        first.version(),
-                        services.reads().columns(tap.key().subject()).count());
-        boolean hidden = services.hidden().isHidden(tap.post(), tap.user());
-        return new TapAnswer(tap.key(), outcome, hidden, true, moved ? Optional.of(now.liked()) : Optional.empty());
     }
 
     /** Submits a tap, unless it is a strict unlike without a like. Blocks for the disk. */
-    private void submit(TapRequest tap, Reply reply) {
+    private void checkAndSubmit(TapRequest tap, Reply reply) {
         if (tap.strict()) {
-            Register register =
-                    services.reads().registers(List.of(tap.key())).get(0).register();
+            Register register = reader.register(tap.key());
             if (!SessionOverlay.of(register, tap.lastTap()).liked()) {
-                Receipt.of(tap, TapOutcome.NOT_LIKED).ifPresent(services.receipts()::save);
+                Receipt.of(tap, TapOutcome.NOT_LIKED).ifPresent(receipts::save);
                 throw notLiked();
             }
         }
-        submit(services.taps(), new Pending(tap, reply));
+        submit(new Pending(tap, reply));
     }
 
     /** A tap that a writer has. */
@@ -157,35 +175,20 @@ public final class TapService {
                 if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                     throw clockRefused();
                 }
-                answer(result);
+                reader.run(reply, from -> answer(result, from));
             });
         }
 
-        private void answer(TapResult result) {
-            Subject post = key().subject();
-            PnVector columns = services.isSpread() ? services.reads().publishedColumns(post) : result.columns();
-            HiddenCounts.Known hidden = services.hidden().inMemory(post.id(), key().member());
-            if (columns == null || hidden == HiddenCounts.Known.UNKNOWN) {
-                services.pool()
-                        .run(
-                                reply,
-                                () -> answer(
-                                        result,
-                                        columns == null ? services.reads().columns(post) : columns,
-                                        services.hidden()
-                                                .isHidden(post.id(), key().member())));
-            } else {
-                answer(result, columns, hidden == HiddenCounts.Known.YES);
-            }
-        }
-
-        private void answer(TapResult result, PnVector columns, boolean hidden) {
+        private void answer(TapResult result, LikeReader from) {
+            // If a post is spread over shards, the tap's shard knows only a part of the count.
+            PnVector columns = view.placement().spread() > 1 ? from.columns(key().subject()) : result.columns();
+            boolean hidden = from.isHidden(request().post(), request().user());
             TapOutcome outcome = TapOutcome.of(request(), result, columns);
             if (outcome.kind() == TapOutcome.Kind.NOT_LIKED) {
-                // Another unlike of the same user came after the check in submit.
+                // Another unlike of the same user came after checkAndSubmit read the register.
                 throw notLiked();
             }
-            reply.taken(new TapAnswer(key(), outcome, hidden, false, Optional.empty()));
+            reply.taken(new Answer(key(), outcome, hidden, false, Optional.empty()));
         }
 
         @Override
@@ -194,17 +197,204 @@ public final class TapService {
         }
     }
 
-    /**
-     * Gives a tap to the node.
-     *
-     * @throws ProblemException 503 if the node did not take it; then no answer comes
-     */
-    static void submit(Taps taps, PendingTap tap) {
-        switch (taps.submit(tap)) {
-            case TAKEN -> {}
-            case OVERLOADED -> throw overloaded();
-            case NOT_WRITABLE -> throw notWritable(taps);
+    /** As {@link #submit}, for a caller that handles a refusal itself. */
+    Taps.Accepted offer(PendingTap tap) {
+        return taps.submit(tap);
+    }
+
+    /** @throws ProblemException 503 if the node takes no taps, or is too busy for many at once */
+    void requireRoomForBatch() {
+        if (taps.refusal().isPresent()) {
+            throw notWritable();
         }
+        if (taps.isBusy()) {
+            throw overloaded();
+        }
+    }
+
+    /**
+     * Checks and hashes an idempotency key.
+     *
+     * @param name of the field or header, for the problem
+     * @throws ProblemException 400 if the text is no key
+     */
+    public static ReceiptKey receiptKey(String name, String text) {
+        boolean printable = !text.isEmpty() && text.length() <= KEY_CHARACTERS_MAX;
+        for (int i = 0; printable && i < text.length(); i++) {
+            printable = text.charAt(i) >= ' ' && text.charAt(i) <= '~';
+        }
+        if (!printable) {
+            throw ProblemException.field(
+                    name, name + ": not a key (expected: 1 to " + KEY_CHARACTERS_MAX + " printable ASCII characters)");
+        }
+        return ReceiptKey.of(text);
+    }
+
+    /** Without the fingerprint: a different request under the same key must wait too, before it is refused. */
+    private record Claim(String user, ReceiptKey key) {
+        Claim(TapRequest tap) {
+            this(tap.user(), tap.receiptKey().orElseThrow());
+        }
+    }
+
+    /** Takes a tap as soon as no other tap has its key. Answers 409 if the deadline comes first. */
+    private void claimAndTake(TapRequest tap, Reply reply, long deadline) {
+        Claim claim = new Claim(tap);
+        CompletableFuture<Void> mine = new CompletableFuture<>();
+        CompletableFuture<Void> other = claims.putIfAbsent(claim, mine);
+        if (other == null) {
+            Reply releasing = new Releasing(reply, () -> release(claim, mine));
+            Responses.guard(releasing, () -> pool.run(releasing, () -> takeOnce(tap, releasing)));
+            return;
+        }
+        other.copy()
+                .orTimeout(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
+                .whenCompleteAsync(
+                        (done, late) -> {
+                            if (late == null) {
+                                claimAndTake(tap, reply, deadline);
+                            } else {
+                                reply.refuse(keyInFlight(reply.keyName()));
+                            }
+                        },
+                        reply.executor());
+    }
+
+    /**
+     * Claims the key of a tap without waiting.
+     *
+     * @return releases the key; empty if another tap has it
+     */
+    Optional<Runnable> claimNow(TapRequest tap) {
+        Claim claim = new Claim(tap);
+        CompletableFuture<Void> mine = new CompletableFuture<>();
+        return claims.putIfAbsent(claim, mine) == null ? Optional.of(() -> release(claim, mine)) : Optional.empty();
+    }
+
+    private void release(Claim claim, CompletableFuture<Void> mine) {
+        claims.remove(claim);
+        mine.complete(null);
+    }
+
+    /** Releases the key before it replies, so that the client's next tap finds it free. */
+    private record Releasing(Reply reply, Runnable release) implements Reply {
+        @Override
+        public Executor executor() {
+            return reply.executor();
+        }
+
+        @Override
+        public String keyName() {
+            return reply.keyName();
+        }
+
+        @Override
+        public void taken(Answer answer) {
+            release.run();
+            reply.taken(answer);
+        }
+
+        @Override
+        public void refuse(ProblemException problem) {
+            release.run();
+            reply.refuse(problem);
+        }
+    }
+
+    /** The receipt under a tap's idempotency key. Blocks for the disk. */
+    Optional<Receipt> receipt(TapRequest tap) {
+        return receipts.find(tap.user(), tap.receiptKey().orElseThrow());
+    }
+
+    /** Answers with the receipt, if there is one, or else submits the tap. Blocks for the disk. */
+    private void takeOnce(TapRequest tap, Reply reply) {
+        Optional<Receipt> found = receipt(tap);
+        if (found.isEmpty()) {
+            checkAndSubmit(tap, reply);
+            return;
+        }
+        Receipt receipt = found.get();
+        if (receipt.fingerprint() != tap.fingerprint()) {
+            throw ProblemException.field(
+                    ProblemType.IDEMPOTENCY_KEY_REUSED,
+                    reply.keyName(),
+                    reply.keyName() + ": given before, with another request");
+        }
+        if (receipt.outcome().kind() == TapOutcome.Kind.NOT_LIKED) {
+            throw notLiked().with(REPLAYED, "true");
+        }
+        reply.taken(replay(tap, receipt.outcome()));
+    }
+
+    private Answer replay(TapRequest tap, TapOutcome first) {
+        Register register = reader.register(tap.key());
+        SessionOverlay now = SessionOverlay.of(register, tap.lastTap());
+        boolean moved = now.bySession() || !register.stamp().equals(first.version());
+        TapOutcome outcome = first.count() != TapOutcome.COUNT_UNKNOWN
+                ? first
+                : new TapOutcome(
+                        first.kind(),
+                        first.liked(),
+                        first.version(),
+                        reader.columns(tap.key().subject()).count());
+        boolean hidden = reader.isHidden(tap.post(), tap.user());
+        return new Answer(tap.key(), outcome, hidden, true, moved ? Optional.of(now.liked()) : Optional.empty());
+    }
+
+    /**
+     * The age of a tap that came as a JSON object.
+     *
+     * @param arrivedAfter see {@link Age}
+     * @throws ProblemException 400 if a field is no age or no time
+     */
+    public Age age(JsonFields fields, long arrivedAfter) {
+        long millis = fields.integer(AGE_FIELD, 0);
+        requireAge(AGE_FIELD, millis);
+        return fields.has(TIME_FIELD)
+                ? ageByTime(TIME_FIELD, fields.integer(TIME_FIELD, 0), millis, arrivedAfter)
+                : new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, System.nanoTime());
+    }
+
+    /** The age by the time of the tap. It includes the way to this node, so the tap has not waited unread. */
+    Age ageByTime(String name, long tappedAt, long ageMillis, long arrivedAfter) {
+        long readAt = System.nanoTime();
+        long limit = view.tapAgeLimitMillis();
+        long past = clock.millis() - tappedAt;
+        if (tappedAt < 0 || past > limit) {
+            String why = tappedAt < 0 ? "not a time" : "too long ago";
+            throw ProblemException.field(
+                    name, name + ": " + why + " (expected: milliseconds since 1970, within the last " + limit + ")");
+        }
+        return past > ageMillis + CLOCK_TOLERANCE_MILLIS
+                ? new Age(TimeUnit.MILLISECONDS.toMicros(past), readAt, readAt)
+                : new Age(TimeUnit.MILLISECONDS.toMicros(ageMillis), arrivedAfter, readAt);
+    }
+
+    void requireAge(String name, long millis) {
+        long limit = view.tapAgeLimitMillis();
+        if (millis < 0 || millis > limit) {
+            throw ProblemException.field(name, name + ": not an age (expected: 0 to " + limit + " ms)");
+        }
+    }
+
+    static TapCounters.Outcome counted(TapOutcome.Kind kind) {
+        return switch (kind) {
+            case CHANGED -> TapCounters.Outcome.CHANGED;
+            case UNCHANGED -> TapCounters.Outcome.UNCHANGED;
+            case SUPERSEDED -> TapCounters.Outcome.SUPERSEDED;
+            case NOT_LIKED -> TapCounters.Outcome.REFUSED;
+        };
+    }
+
+    /** The label of a refused tap in metrics. */
+    public static TapCounters.Outcome counted(ProblemException problem) {
+        return problem.shed() == null ? TapCounters.Outcome.REFUSED : TapCounters.Outcome.SHED;
+    }
+
+    private static ProblemException keyInFlight(String name) {
+        return ProblemException.field(
+                        ProblemType.TAP_IN_FLIGHT, name, name + ": a tap under this key is not answered yet")
+                .retryAfter(RETRY_SECONDS);
     }
 
     private static ProblemException notLiked() {
@@ -217,7 +407,7 @@ public final class TapService {
                 .shed(ShedReason.TAPS);
     }
 
-    static ProblemException notWritable(Taps taps) {
+    ProblemException notWritable() {
         return new ProblemException(ProblemType.NOT_WRITABLE, taps.refusal().orElse("for a moment"))
                 .retryAfter(RETRY_SECONDS);
     }

@@ -4,6 +4,7 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.http.server.HeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -72,5 +73,18 @@ final class ClientAddress {
         }
         String text = form.group(1) != null ? form.group(1) : form.group(2) != null ? form.group(2) : form.group(3);
         return AddressBlock.address(text);
+    }
+
+    /**
+     * What one client is taken to have: one address of IPv4, the first half of one of IPv6. A subscriber gets a whole /64 there, and
+     * would have as many buckets as there are addresses in it.
+     */
+    record Network(boolean six, long bits) {
+        static Network of(InetAddress address) {
+            byte[] bytes = address.getAddress();
+            boolean six = bytes.length > Integer.BYTES;
+            ByteBuffer buffer = ByteBuffer.wrap(bytes);
+            return new Network(six, six ? buffer.getLong() : buffer.getInt());
+        }
     }
 }

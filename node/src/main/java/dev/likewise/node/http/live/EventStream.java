@@ -12,15 +12,15 @@ final class EventStream implements StreamedBody, Viewing.Form {
     private static final byte[] COMMENT = JsonBytes.ascii(":\n\n");
     private static final byte[] NOTHING = {};
 
-    private final LiveServices services;
+    private final LiveHub hub;
     private final Request request;
     private final List<LiveCount> first;
     private BodyStream out;
     private Viewing viewing;
 
     /** @param first what is shown at once */
-    EventStream(LiveServices services, Request request, List<LiveCount> first) {
-        this.services = services;
+    EventStream(LiveHub hub, Request request, List<LiveCount> first) {
+        this.hub = hub;
         this.request = request;
         this.first = first;
     }
@@ -28,15 +28,15 @@ final class EventStream implements StreamedBody, Viewing.Form {
     @Override
     public void begins(BodyStream stream) {
         out = stream;
-        services.hub().counters().stream(1);
-        viewing = new Viewing(services, () -> services.users().find(request), out, this);
+        hub.counters().stream(1);
+        viewing = new Viewing(hub, () -> request.caller().user(), out, this);
         out.write(JsonBytes.ascii("retry: " + RetryDelay.millis() + "\n\n"));
         first.forEach(count -> viewing.watch(count.post(), false, count));
     }
 
     @Override
     public void writable() {
-        viewing.tell();
+        viewing.push();
     }
 
     @Override
@@ -52,7 +52,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
 
     @Override
     public void beat() {
-        if (request.caller().isOver(services.clock().millis())) {
+        if (request.caller().isOver(hub.services().clock().millis())) {
             out.end();
         } else if (out.isWritable()) {
             out.write(COMMENT);
@@ -62,7 +62,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
 
     @Override
     public void ended() {
-        services.hub().counters().stream(-1);
+        hub.counters().stream(-1);
         viewing.end();
     }
 }

@@ -1,30 +1,113 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.likes.CountsRoute;
-import dev.likewise.node.http.likes.OnceJoined;
+import dev.likewise.node.http.auth.BearerCredentials;
+import dev.likewise.node.http.likes.LikesApi;
+import dev.likewise.node.http.limit.RateLimits;
+import dev.likewise.node.http.server.Cors;
+import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.http.server.WebSocketHandshake;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The routes that push. */
+/** The routes that push counts: two streams of server-sent events, and the WebSocket. */
 public final class LiveApi {
-    private LiveApi() {}
+    private static final HeaderBlock EVENTS = HeaderBlock.of(
+            "Content-Type", "text/event-stream",
+            // A proxy that packs answers would keep the first events until it has enough of them to pack.
+            "Cache-Control", "no-store, no-transform",
+            // nginx would keep events until there are enough of them.
+            "X-Accel-Buffering", "no");
+
+    private static final String PROTOCOL = "likewise.v1";
+    private static final String PROTOCOL_FIELD = "Sec-WebSocket-Protocol";
+
+    private final LiveHub hub;
+    private final RateLimits rates;
+    private final Cors cors;
+
+    public LiveApi(LiveHub hub, RateLimits rates, Cors cors) {
+        this.hub = hub;
+        this.rates = rates;
+        this.cors = cors;
+    }
 
     /** All routes, in the order of the documentation. */
-    public static List<RouteSpec> routes(LiveServices services) {
+    public List<RouteSpec> routes() {
+        Route onePost = (request, responder) -> stream(request, responder, List.of(request.pathId("post")));
+        Route manyPosts = (request, responder) ->
+                stream(request, responder, request.query().ids("posts", LikesApi.POSTS_MAX));
         return Stream.of(
-                        RouteSpec.get(
-                                "/v1/posts/{post}/likes/stream",
-                                Media.EVENTS,
-                                new StreamRoute(services, request -> List.of(request.pathId("post")))),
-                        RouteSpec.get(
-                                "/v1/likes/stream",
-                                Media.EVENTS,
-                                new StreamRoute(
-                                        services, request -> request.query().ids("posts", CountsRoute.POSTS_MAX))),
-                        RouteSpec.get("/v1/live", Media.NONE, new SocketRoute(services)))
-                .map(spec -> OnceJoined.of(services.likes().view(), spec))
+                        RouteSpec.get("/v1/posts/{post}/likes/stream", Media.EVENTS, onePost),
+                        RouteSpec.get("/v1/likes/stream", Media.EVENTS, manyPosts),
+                        RouteSpec.get("/v1/live", Media.NONE, new SocketRoute()))
+                .map(spec -> LikesApi.onceJoined(hub.services().view(), spec))
                 .toList();
+    }
+
+    private void stream(Request request, Responder responder, List<String> posts) {
+        hub.requireRoom(posts.size());
+        hub.services().reader().run(responder, reader -> {
+            List<LiveCount> first =
+                    posts.stream().map(post -> LiveCount.read(reader, post)).toList();
+            responder.respond(Response.stream(EVENTS, new EventStream(hub, request, first)));
+        });
+    }
+
+    /**
+     * {@code GET /v1/live}: a WebSocket for counts as they change and for taps. Pages of other origins are asked for here, as a
+     * browser lets all of them open sockets, and shows them what comes.
+     */
+    private final class SocketRoute implements Route {
+        @Override
+        public void admit(Request request) {
+            WebSocketHandshake.require(request);
+            requireOrigin(request);
+        }
+
+        private void requireOrigin(Request request) {
+            String origin = request.header(HeaderNames.ORIGIN);
+            if (origin != null && !cors.allows(origin) && !isOwn(origin, request.authority())) {
+                throw ProblemException.field(
+                        ProblemType.FOREIGN_REQUEST,
+                        "Origin",
+                        "Origin: a page of another origin (expected: one of cors-origins)");
+            }
+        }
+
+        /** Whether the page came from where the socket goes, whatever stands before this node and speaks TLS. */
+        private static boolean isOwn(String origin, String authority) {
+            int scheme = origin.indexOf("://");
+            return scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(authority);
+        }
+
+        @Override
+        public void handle(Request request, Responder responder) {
+            LiveSocket socket = new LiveSocket(hub, rates, request);
+            responder.respond(WebSocketHandshake.accept(
+                    request, protocol(request), socket, hub.settings().messageBytesMax()));
+        }
+
+        private static Optional<String> protocol(Request request) {
+            List<String> offered = WebSocketHandshake.offered(request);
+            offered.removeIf(BearerCredentials::isToken);
+            if (offered.contains(PROTOCOL)) {
+                return Optional.of(PROTOCOL);
+            }
+            if (!offered.isEmpty()) {
+                throw ProblemException.field(
+                        PROTOCOL_FIELD, PROTOCOL_FIELD + ": none that is spoken here (expected: " + PROTOCOL + ")");
+            }
+            return Optional.empty();
+        }
     }
 }

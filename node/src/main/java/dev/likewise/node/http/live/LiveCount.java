@@ -1,7 +1,8 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.likes.DisplayForm;
-import dev.likewise.node.http.likes.LikesJson;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.http.likes.Answers;
+import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.WebSocketFrames;
 
@@ -25,10 +26,21 @@ final class LiveCount {
     private volatile byte[] frame;
 
     /** @param hidden whether the author hides it */
-    LiveCount(String post, long count, boolean hidden) {
+    private LiveCount(String post, long count, boolean hidden) {
         this.post = post;
         this.count = count;
         this.hidden = hidden;
+    }
+
+    /** Reads the current count of a post. */
+    static LiveCount read(LikeReader reader, String post) {
+        long count = reader.columns(Subject.post(post)).count();
+        return new LiveCount(post, count, reader.isHidden(post, null));
+    }
+
+    /** As {@link #read}; {@code null} if that needs the disk. Never blocks. */
+    static LiveCount inMemory(LikeReader reader, String post) {
+        return reader.inMemory(memory -> read(memory, post));
     }
 
     String post() {
@@ -47,7 +59,7 @@ final class LiveCount {
         if (event == null) {
             JsonBytes text = new JsonBytes(USUAL_BYTES + post.length());
             text.raw(ID).number(count).raw(EVENT).string(post).raw(',');
-            event = LikesJson.count(text, count).raw(EVENT_END).toBytes();
+            event = Answers.count(text, count).raw(EVENT_END).toBytes();
         }
         return event;
     }
@@ -62,12 +74,12 @@ final class LiveCount {
 
     /** As a frame for one user, who likes the post now, or does not any more. */
     byte[] frame(boolean liked) {
-        return WebSocketFrames.text(LikesJson.liked(json(), liked).raw('}'));
+        return WebSocketFrames.text(Answers.liked(json(), liked).raw('}'));
     }
 
     private JsonBytes json() {
         JsonBytes text = new JsonBytes(USUAL_BYTES + post.length());
-        return LikesJson.count(text.raw(FRAME).string(post).raw(','), count);
+        return Answers.count(text.raw(FRAME).string(post).raw(','), count);
     }
 
     /** Whether whoever was shown the other need not be shown this. */
@@ -82,6 +94,6 @@ final class LiveCount {
 
     /** Whether the other looks the same where large counts are rounded. */
     boolean displays(LiveCount other) {
-        return counts(other) || (other != null && DisplayForm.of(count).equals(DisplayForm.of(other.count)));
+        return counts(other) || (other != null && Answers.display(count).equals(Answers.display(other.count)));
     }
 }

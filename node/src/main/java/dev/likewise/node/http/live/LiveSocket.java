@@ -1,17 +1,24 @@
 package dev.likewise.node.http.live;
 
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Session;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.likes.KeyedLock;
+import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
-import dev.likewise.node.http.likes.TapAnswer;
+import dev.likewise.node.http.likes.TapService;
+import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.CloseCode;
-import dev.likewise.node.http.server.HttpCounters.TapCounters;
+import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
+import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.RetryDelay;
@@ -19,6 +26,9 @@ import dev.likewise.node.http.server.SocketHandler;
 import dev.likewise.node.http.server.WebSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -28,10 +38,21 @@ import java.util.concurrent.TimeUnit;
  * where requests are limited. Taps on one post are taken in the order in which they came. On the event loop.
  */
 final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
+    /** The members that each type of message may have; see {@code docs/live.schema.json}. */
+    private static final Map<String, Set<String>> MEMBERS = Map.of(
+            "auth", Set.of("type", "token"),
+            "subscribe", Set.of("type", "posts", "on"),
+            "unsubscribe", Set.of("type", "posts"),
+            "like", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
+            "unlike", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
+            "session", Set.of("type", "session"));
+
     private static final String GATEWAY_SCOPE = "live:gateway";
     private static final long AUTH_SECONDS = 5;
 
-    private final LiveServices services;
+    private final LiveHub hub;
+    private final Services services;
+    private final RateLimits rates;
     private final Credentials credentials;
     /** The request that has opened it; its caller is who is here. */
     private final Request request;
@@ -47,9 +68,11 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     private int tapsUnderWay;
     private boolean over;
 
-    LiveSocket(LiveServices services, Request request) {
-        this.services = services;
-        this.credentials = services.users().credentials();
+    LiveSocket(LiveHub hub, RateLimits rates, Request request) {
+        this.hub = hub;
+        this.services = hub.services();
+        this.rates = rates;
+        this.credentials = services.credentials();
         this.request = request;
     }
 
@@ -61,8 +84,8 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     @Override
     public void opened(WebSocket opened) {
         socket = opened;
-        services.hub().counters().socket(1);
-        viewing = new Viewing(services, this::user, socket, this);
+        hub.counters().socket(1);
+        viewing = new Viewing(hub, this::user, socket, this);
         tokenMissing = credentials.areMissing(request);
         if (tokenMissing) {
             CompletableFuture.delayedExecutor(AUTH_SECONDS, TimeUnit.SECONDS, socket.loop())
@@ -80,26 +103,18 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
 
     private void hello() {
         if (user() != null) {
-            services.hub().enter(user(), this);
+            hub.enter(user(), this);
         }
-        send(SocketFrames.hello(
-                services.likes().view(),
-                user(),
-                services.settings().tickMillis(),
-                services.settings().beatMillis(),
-                postsMax(),
-                services.settings().messageBytesMax()));
+        send(SocketFrames.hello(services.view(), user(), hub.settings(), postsMax()));
     }
 
     private String user() {
-        return services.users().find(request);
+        return request.caller().user();
     }
 
     private int postsMax() {
         boolean gateway = request.caller().has(GATEWAY_SCOPE);
-        return gateway
-                ? services.settings().gatewayPostsMax()
-                : services.settings().postsMax();
+        return gateway ? hub.settings().gatewayPostsMax() : hub.settings().postsMax();
     }
 
     private void send(byte[] frame) {
@@ -109,34 +124,52 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
 
     @Override
     public void message(byte[] text) {
-        SocketMessage message = SocketMessage.read(text);
         try {
-            services.rates().callAgain(request);
-            take(message);
+            rates.callAgain(request);
+            take(JsonFields.read("message", text));
         } catch (ProblemException problem) {
-            refuse(problem, message.idIfAny());
+            refuse(problem, idOf(text));
         }
     }
 
-    private void take(SocketMessage message) {
-        String type = message.type();
-        if (tokenMissing && !type.equals(SocketMessage.AUTH)) {
+    /** The id of a refused message; {@code null} if it has no valid id. */
+    private static String idOf(byte[] text) {
+        try {
+            JsonFields message = JsonFields.read("message", text);
+            return message.has("id") ? Query.checkedId("id", message.text("id")) : null;
+        } catch (ProblemException e) {
+            return null;
+        }
+    }
+
+    private void take(JsonFields message) {
+        message.require("type");
+        String type = message.oneOf("type", "", "auth", "subscribe", "unsubscribe", "like", "unlike", "session");
+        message.requireOnly(MEMBERS.get(type));
+        if (tokenMissing && !type.equals("auth")) {
             socket.close(CloseCode.UNAUTHORIZED, "no token has come (expected: auth as the first message)");
             return;
         }
-        if (isOver() && !type.equals(SocketMessage.AUTH)) {
+        if (isOver() && !type.equals("auth")) {
             expire();
             return;
         }
         switch (type) {
-            case SocketMessage.AUTH -> authenticate(message.token());
-            case SocketMessage.SUBSCRIBE -> subscribe(message.posts(postsMax()), message.byDisplay());
-            case SocketMessage.UNSUBSCRIBE -> message.posts(postsMax()).forEach(viewing::unwatch);
-            case SocketMessage.SESSION ->
-                session = SessionToken.decode(
-                        "session", message.session(), services.users().require(request));
-            default -> tap(message, type.equals(SocketMessage.LIKE));
+            case "auth" -> authenticate(message.text("token"));
+            case "subscribe" ->
+                subscribe(
+                        postsOf(message),
+                        message.oneOf("on", "count", "count", "display").equals("display"));
+            case "unsubscribe" -> postsOf(message).forEach(viewing::unwatch);
+            case "session" ->
+                session = SessionToken.decode("session", message.text("session"), credentials.requireUser(request));
+            default -> tap(message, type.equals("like"));
         }
+    }
+
+    private List<String> postsOf(JsonFields message) {
+        message.require("posts");
+        return message.ids("posts", postsMax());
     }
 
     private void authenticate(String token) {
@@ -172,7 +205,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         if (problem.type() == ProblemType.UNAUTHORIZED) {
             socket.close(CloseCode.UNAUTHORIZED, problem.getMessage());
         } else if (problem.type() == ProblemType.OVERLOADED) {
-            services.likes().counters().sheds().count(problem.shed());
+            services.counters().sheds().count(problem.shed());
             socket.close(CloseCode.TRY_AGAIN_LATER, problem.getMessage());
         } else {
             updateReading();
@@ -187,10 +220,10 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
             throw ProblemException.field(
                     "posts", "posts: too many on this socket (expected: at most " + postsMax() + " together)");
         }
-        services.hub().requireRoom((int) more);
+        hub.requireRoom((int) more);
         List<String> unread = new ArrayList<>();
         for (String post : posts) {
-            LiveCount known = services.hub().inMemory(post);
+            LiveCount known = LiveCount.inMemory(services.reader(), post);
             viewing.watch(post, byDisplay, known);
             if (known == null) {
                 unread.add(post);
@@ -204,52 +237,43 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     }
 
     private void read(String post) {
-        LiveCount found = services.hub().read(post);
+        LiveCount found = LiveCount.read(services.reader(), post);
         socket.loop().execute(() -> {
             viewing.found(found);
             socket.flush();
         });
     }
 
-    private void tap(SocketMessage message, boolean like) {
-        String user = services.users().require(request);
-        String post = message.post();
-        String id = message.id();
-        Age age = message.age(services.taps(), socket.readAfter());
+    private void tap(JsonFields message, boolean like) {
+        String user = credentials.requireUser(request);
+        String post = Query.checkedId("post", message.text("post"));
+        String id = message.text("id");
+        Age age = services.taps().age(message, socket.readAfter());
         tapsUnderWay++;
         updateReading();
         posts.acquire(post, done -> {
-            SocketTap reply = new SocketTap(this, id, like, () -> {
-                tapsUnderWay--;
-                updateReading();
-                done.run();
+            SocketReply reply = new SocketReply(id, like, done);
+            Responses.guard(reply, () -> {
+                Optional<ReceiptKey> key = Optional.of(TapService.receiptKey(reply.keyName(), id));
+                TapRequest tap =
+                        new TapRequest(RegisterKey.like(post, user), like, false, session.tapOn(post), age, key);
+                services.taps().take(tap, reply);
             });
-            Responses.guard(reply, () -> services.taps().take(post, user, like, session, age, id, reply));
         });
     }
 
-    /** A tap has found its end. */
-    void count(boolean like, TapCounters.Outcome outcome) {
-        services.likes().counters().taps().count(TapCounters.Via.SOCKET, like, outcome);
-    }
-
-    void acknowledge(String id, TapAnswer answer) {
-        session = answer.addTo(session);
-        send(SocketFrames.ack(id, answer, SessionToken.encode(answer.key().member(), session)));
-    }
-
-    void refuse(ProblemException problem, String id) {
-        services.likes().counters().sheds().count(problem.shed());
+    private void refuse(ProblemException problem, String id) {
+        services.counters().sheds().count(problem.shed());
         send(SocketFrames.error(problem, id));
     }
 
     private void updateReading() {
-        socket.read(!checking && tapsUnderWay < services.settings().tapsMax());
+        socket.read(!checking && tapsUnderWay < hub.settings().tapsMax());
     }
 
     @Override
     public void writable() {
-        viewing.tell();
+        viewing.push();
     }
 
     /** The user has liked a post or taken that back, here or anywhere else. Any thread. */
@@ -293,10 +317,61 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     @Override
     public void ended() {
         over = true;
-        services.hub().counters().socket(-1);
+        hub.counters().socket(-1);
         if (user() != null) {
-            services.hub().leave(user(), this);
+            hub.leave(user(), this);
         }
         viewing.end();
+    }
+
+    /** One tap that came by a socket, until it is acknowledged. */
+    private final class SocketReply implements TapService.Reply {
+
+        private final String id;
+        private final boolean like;
+        private final Runnable done;
+
+        /** @param done run on the loop when it is acknowledged or refused */
+        SocketReply(String id, boolean like, Runnable done) {
+
+            this.id = id;
+            this.like = like;
+            this.done = done;
+        }
+
+        @Override
+        public Executor executor() {
+            return socket.loop();
+        }
+
+        @Override
+        public String keyName() {
+            return "id";
+        }
+
+        @Override
+        public void taken(TapService.Answer answer) {
+            executor().execute(() -> {
+                services.counters().taps().count(Via.SOCKET, like, answer.counted());
+                session = answer.addTo(session);
+                send(SocketFrames.ack(id, answer, SessionToken.encode(user(), session)));
+                finish();
+            });
+        }
+
+        @Override
+        public void refuse(ProblemException problem) {
+            executor().execute(() -> {
+                services.counters().taps().count(Via.SOCKET, like, TapService.counted(problem));
+                LiveSocket.this.refuse(problem, id);
+                finish();
+            });
+        }
+
+        private void finish() {
+            tapsUnderWay--;
+            updateReading();
+            done.run();
+        }
     }
 }

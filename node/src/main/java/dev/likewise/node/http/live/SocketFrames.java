@@ -1,8 +1,9 @@
 package dev.likewise.node.http.live;
 
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.http.likes.LikesJson;
-import dev.likewise.node.http.likes.TapAnswer;
+import dev.likewise.node.config.Settings.LiveSettings;
+import dev.likewise.node.http.likes.Answers;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.WebSocketFrames;
@@ -31,8 +32,7 @@ final class SocketFrames {
     private SocketFrames() {}
 
     /** @param user {@code null} for nobody in particular */
-    static byte[] hello(
-            NodeView view, String user, long tickMillis, long beatMillis, int postsMax, int messageBytesMax) {
+    static byte[] hello(NodeView view, String user, LiveSettings settings, int postsMax) {
         JsonBytes json = new JsonBytes(USUAL_BYTES);
         json.raw(HELLO)
                 .string(view.self().region())
@@ -41,14 +41,8 @@ final class SocketFrames {
         if (user != null) {
             json.raw(USER).string(user);
         }
-        json.raw(TICK)
-                .number(tickMillis)
-                .raw(BEAT)
-                .number(beatMillis)
-                .raw(POSTS)
-                .number(postsMax)
-                .raw(BYTES)
-                .number(messageBytesMax);
+        json.raw(TICK).number(settings.tickMillis()).raw(BEAT).number(settings.beatMillis());
+        json.raw(POSTS).number(postsMax).raw(BYTES).number(settings.messageBytesMax());
         return WebSocketFrames.text(json.raw('}'));
     }
 
@@ -57,7 +51,7 @@ final class SocketFrames {
         JsonBytes json = new JsonBytes(USUAL_BYTES);
         json.raw(COUNT).string(post).raw(HIDDEN);
         if (liked != null) {
-            LikesJson.liked(json, liked);
+            Answers.liked(json, liked);
         }
         return WebSocketFrames.text(json.raw('}'));
     }
@@ -67,10 +61,10 @@ final class SocketFrames {
      *
      * @param session the user's, as it is after it
      */
-    static byte[] ack(String id, TapAnswer answer, String session) {
+    static byte[] ack(String id, TapService.Answer answer, String session) {
         JsonBytes json = new JsonBytes(USUAL_BYTES + SESSION_BYTES);
         json.raw(ACK).string(id).raw(',');
-        answer.members(json);
+        Answers.tap(json, answer);
         if (answer.replayed()) {
             json.raw(REPLAYED);
         }

@@ -1,6 +1,8 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.likes.HiddenCounts;
+import dev.likewise.node.http.likes.LikeReader;
+import dev.likewise.node.http.live.LiveHub.Cohort;
+import dev.likewise.node.http.live.LiveHub.LiveTopic;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.replication.store.StoreException;
 import java.util.HashMap;
@@ -16,7 +18,17 @@ import java.util.function.Supplier;
  * and nothing that is hidden from it. A client that does not keep up is shown the latest when it does, and nothing of what was
  * between. On the event loop.
  */
-final class Viewing implements LiveListener {
+final class Viewing {
+    private final LiveHub hub;
+    private final LikeReader reader;
+    private final ScheduledExecutorService loop;
+    private final Cohort cohort;
+    private final Supplier<String> viewer;
+    private final Sink out;
+    private final Form form;
+    private final Map<String, Watched> watched = new HashMap<>();
+    private final Set<Watched> waiting = new LinkedHashSet<>();
+
     /** How counts are told. */
     interface Form {
         /** @param liked whether the viewer likes the post, {@code null} if that has not changed */
@@ -28,16 +40,6 @@ final class Viewing implements LiveListener {
         /** Time to show that the connection lives. */
         void beat();
     }
-
-    private final LiveServices services;
-    private final HiddenCounts hidden;
-    private final ScheduledExecutorService loop;
-    private final Cohort cohort;
-    private final Supplier<String> viewer;
-    private final Sink out;
-    private final Form form;
-    private final Map<String, Watched> watched = new HashMap<>();
-    private final Set<Watched> waiting = new LinkedHashSet<>();
 
     /** One post and what was shown of it. */
     private static final class Watched {
@@ -64,15 +66,15 @@ final class Viewing implements LiveListener {
         }
     }
 
-    /** @param viewer who is shown the counts; {@code null} for nobody in particular */
-    Viewing(LiveServices services, Supplier<String> viewer, Sink out, Form form) {
-        this.services = services;
-        this.hidden = services.likes().hidden();
+    /** @param viewer user is shown the counts; {@code null} for nobody in particular */
+    Viewing(LiveHub hub, Supplier<String> viewer, Sink out, Form form) {
+        this.hub = hub;
+        this.reader = hub.services().reader();
         this.loop = out.loop();
         this.viewer = viewer;
         this.out = out;
         this.form = form;
-        this.cohort = services.hub().enter(loop, this);
+        this.cohort = hub.enter(loop, this);
     }
 
     /** How many posts are watched. */
@@ -93,7 +95,7 @@ final class Viewing implements LiveListener {
     void watch(String post, boolean byDisplay, LiveCount known) {
         Watched one = watched.get(post);
         if (one == null) {
-            one = new Watched(services.hub().watch(post, cohort, this));
+            one = new Watched(hub.watch(post, cohort, this));
             watched.put(post, one);
         }
         one.byDisplay = byDisplay;
@@ -133,32 +135,31 @@ final class Viewing implements LiveListener {
         Watched one = watched.remove(post);
         if (one != null) {
             waiting.remove(one);
-            services.hub().leave(one.topic, cohort, this);
+            hub.leave(one.topic, cohort, this);
         }
     }
 
     /** Shows nothing any more. */
     void end() {
-        watched.values().forEach(one -> services.hub().leave(one.topic, cohort, this));
+        watched.values().forEach(one -> hub.leave(one.topic, cohort, this));
         watched.clear();
         waiting.clear();
         cohort.leave(this);
     }
 
-    @Override
-    public void changed(LiveTopic topic) {
+    /** Notes that a post may have changed. Nothing is sent until {@link #push}. */
+    void changed(LiveTopic topic) {
         Watched one = watched.get(topic.post());
         if (one != null) {
             one.latest = topic.latest();
             if (!waiting.add(one)) {
-                services.hub().counters().conflated();
+                hub.counters().conflated();
             }
         }
     }
 
     /** Shows what waits, as far as the client takes it. */
-    @Override
-    public void tell() {
+    void push() {
         for (Watched one : List.copyOf(waiting)) {
             if (!out.isWritable()) {
                 break;
@@ -173,9 +174,8 @@ final class Viewing implements LiveListener {
      * Scripts in browsers see neither pings nor comments, so one count is said again. Whoever hears nothing of what they watch
      * knows that something on the way swallows it.
      */
-    @Override
-    public void beat() {
-        tell();
+    void beat() {
+        push();
         if (out.isWritable()) {
             watched.values().stream()
                     .filter(one -> one.shownHidden || (one.shown != null && stillHolds(one)))
@@ -186,9 +186,9 @@ final class Viewing implements LiveListener {
         form.beat();
     }
 
-    /** Else the next tick says another: who has just tapped must not see the count go back for that long. */
+    /** Else the next tick says another: user has just tapped must not see the count go back for that long. */
     private boolean stillHolds(Watched one) {
-        LiveCount now = services.hub().inMemory(one.topic.post());
+        LiveCount now = LiveCount.inMemory(reader, one.topic.post());
         return now == null || one.looksAsShown(now);
     }
 
@@ -203,30 +203,29 @@ final class Viewing implements LiveListener {
             waiting.add(one);
             return;
         }
-        switch (visibility(one.latest)) {
-            case NO -> put(one, false);
-            case YES -> put(one, true);
-            case UNKNOWN -> ask(one);
+        String user = viewer.get();
+        if (user == null) {
+            put(one, one.latest.hidden());
+            return;
+        }
+        Boolean hidden = reader.inMemory(memory -> memory.isHidden(one.topic.post(), user));
+        if (hidden == null) {
+            ask(one);
+        } else {
+            put(one, hidden);
         }
     }
 
-    private HiddenCounts.Known visibility(LiveCount count) {
-        if (viewer.get() != null) {
-            return hidden.inMemory(count.post(), viewer.get());
-        }
-        return count.hidden() ? HiddenCounts.Known.YES : HiddenCounts.Known.NO;
-    }
-
-    /** Only an author sees a count that is hidden, and who that is takes a read. Where there is no room for it, it is asked later. */
+    /** Only an author sees a count that is hidden, and user that is takes a read. Where there is no room for it, it is asked later. */
     private void ask(Watched one) {
         if (one.asking) {
             one.askAgain = true;
             return;
         }
         String post = one.topic.post();
-        String who = viewer.get();
-        one.asking = services.pool().offer(() -> {
-            boolean isHidden = isHidden(post, who);
+        String user = viewer.get();
+        one.asking = hub.services().pool().offer(() -> {
+            boolean isHidden = isHidden(post, user);
             loop.execute(() -> answered(one, isHidden));
         });
         if (!one.asking) {
@@ -235,9 +234,9 @@ final class Viewing implements LiveListener {
     }
 
     /** What cannot be read is not shown. */
-    private boolean isHidden(String post, String who) {
+    private boolean isHidden(String post, String user) {
         try {
-            return hidden.isHidden(post, who);
+            return reader.isHidden(post, user);
         } catch (StoreException e) {
             return true;
         }
@@ -264,7 +263,7 @@ final class Viewing implements LiveListener {
             return;
         }
         if (!isHidden) {
-            services.hub().counters().pushed();
+            hub.counters().pushed();
         }
         one.shown = isHidden ? null : one.latest;
         write(one);

@@ -1,9 +1,10 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.jwk.JWKSet;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ class TokenFuzzTest {
                 0,
                 1,
                 1);
-        TokenVerifier verifier = new TokenVerifier(KeyReader.read(settings), new Claims(settings));
+        TokenVerifier verifier = new TokenVerifier(settings);
         // ES256 is a hundred times slower than the others.
         List<String> good = List.of(
                 TestTokens.hs256(TestTokens.claims("u1")),

@@ -1,6 +1,5 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,8 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
 import java.io.IOException;
 import java.net.URI;
@@ -60,9 +61,7 @@ class TokenVerifierTest {
             throws RejectedToken, KeyFileException {
         JwtSettings settings = new JwtSettings(
                 Optional.of(secretFile), Optional.of(jwksFile), issuer, audience, LEEWAY_SECONDS * 1_000, 1, 1);
-        return new TokenVerifier(KeyReader.read(settings), new Claims(settings))
-                .verify(token)
-                .at(clock.millis());
+        return new TokenVerifier(settings).verify(token).at(clock.millis());
     }
 
     private void rejects(String token, String reason) {

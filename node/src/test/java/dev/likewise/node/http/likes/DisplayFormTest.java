@@ -9,7 +9,7 @@ class DisplayFormTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/display-forms.csv", delimiter = '|')
     void aCountIsShownAsPeopleReadIt(long count, String form, boolean approximate) {
-        assertThat(DisplayForm.of(count)).isEqualTo(form);
-        assertThat(DisplayForm.isApproximate(count)).isEqualTo(approximate);
+        assertThat(Answers.display(count)).isEqualTo(form);
+        assertThat(Answers.isApproximate(count)).isEqualTo(approximate);
     }
 }

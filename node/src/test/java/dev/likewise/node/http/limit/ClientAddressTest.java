@@ -1,9 +1,10 @@
 package dev.likewise.node.http.limit;
 
-import dev.likewise.node.config.NodeConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.limit.ClientAddress.Network;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -20,7 +21,9 @@ class ClientAddressTest {
     private static List<AddressBlock> blocks(String... blocks) {
         return NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
                 .with("trusted-proxies", blocks)
-                .settings().access().trustedProxies();
+                .settings()
+                .access()
+                .trustedProxies();
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,8 @@ import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class KeyReaderTest {
+class KeySetTest {
     private static final String SET_EXPECTED =
             " (expected: a JWK set with RSA keys of 2048 bits or more, P-256 or oct keys)";
 
@@ -39,7 +40,7 @@ class KeyReaderTest {
     }
 
     private KeySet set() throws KeyFileException {
-        return KeyReader.read(
+        return KeySet.read(
                 new JwtSettings(Optional.empty(), Optional.of(file), Optional.empty(), Optional.empty(), 0, 1, 1));
     }
 
@@ -53,22 +54,22 @@ class KeyReaderTest {
         String secret = " 0123456789 0123456789 012345678";
         Files.writeString(file, secret + " \t\r\n\n");
 
-        assertThat(KeyReader.secret(file)).asString(StandardCharsets.UTF_8).isEqualTo(secret);
+        assertThat(KeySet.secret(file)).asString(StandardCharsets.UTF_8).isEqualTo(secret);
     }
 
     @Test
     void aSecretThatIsMissingOrShortIsNamed() throws IOException {
         String expected = " (expected: a file with at least 32 bytes of secret)";
-        assertThatThrownBy(() -> KeyReader.secret(file))
+        assertThatThrownBy(() -> KeySet.secret(file))
                 .hasMessage("jwt-secret-file: '" + file + "' cannot be read, as there is no such file" + expected);
-        assertThatThrownBy(() -> KeyReader.secret(dir)).hasMessageStartingWith("jwt-secret-file: '" + dir + "' cannot");
+        assertThatThrownBy(() -> KeySet.secret(dir)).hasMessageStartingWith("jwt-secret-file: '" + dir + "' cannot");
         Files.writeString(file, "\n");
-        assertThatThrownBy(() -> KeyReader.secret(file))
+        assertThatThrownBy(() -> KeySet.secret(file))
                 .hasMessage("jwt-secret-file: '" + file + "' holds 0 bytes" + expected);
         Files.writeString(file, "x".repeat(31) + "\n");
-        assertThatThrownBy(() -> KeyReader.secret(file)).hasMessageContaining("holds 31 bytes");
+        assertThatThrownBy(() -> KeySet.secret(file)).hasMessageContaining("holds 31 bytes");
         Files.write(file, new byte[SecretFile.BYTES_MAX + 1]);
-        assertThatThrownBy(() -> KeyReader.secret(file)).hasMessageContaining("is larger than 1048576 bytes");
+        assertThatThrownBy(() -> KeySet.secret(file)).hasMessageContaining("is larger than 1048576 bytes");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.config.Settings.JwtSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWKSet;
+import dev.likewise.node.config.Settings.JwtSettings;
+import dev.likewise.node.http.auth.TokenCache.TokenDigest;
+import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TokenMemoryTest {
+class TokenCacheTest {
     private static final String OTHER_SECRET = "another secret, which is as long as it has to be";
 
     @TempDir
@@ -29,7 +31,7 @@ class TokenMemoryTest {
     private final TestClock clock = new TestClock();
     private Path secretFile;
     private Path jwksFile;
-    private WatchedFiles<TokenMemory> files;
+    private WatchedFiles<TokenCache> files;
 
     @BeforeEach
     void writeKeys() throws IOException {
@@ -40,10 +42,8 @@ class TokenMemoryTest {
         files = watch(List.of(secretFile), settings);
     }
 
-    private WatchedFiles<TokenMemory> watch(List<Path> paths, JwtSettings settings) throws IOException {
-        return new WatchedFiles<>(
-                paths,
-                () -> new TokenMemory(new TokenVerifier(KeyReader.read(settings), new Claims(settings)), clock, clock));
+    private WatchedFiles<TokenCache> watch(List<Path> paths, JwtSettings settings) throws IOException {
+        return new WatchedFiles<>(paths, () -> new TokenCache(new TokenVerifier(settings), clock, clock));
     }
 
     private Caller recall(String token) throws RejectedToken {
@@ -135,14 +135,14 @@ class TokenMemoryTest {
 
     @Test
     void aFileThatDoesNotChangeIsNotReadAgain() throws Exception {
-        TokenMemory before = files.current();
+        TokenCache before = files.current();
         files.look();
 
         assertThat(files.current()).isSameAs(before);
 
         rewrite(secretFile, OTHER_SECRET);
         files.look();
-        TokenMemory after = files.current();
+        TokenCache after = files.current();
         files.look();
         assertThat(after).isNotSameAs(before);
         assertThat(files.current()).isSameAs(after);

@@ -1,0 +1,198 @@
+package dev.likewise.node.http.likes;
+
+import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.NodeView.Freshness;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
+import dev.likewise.node.http.server.EntityTag;
+import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Status;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Counts of posts, and whether the user likes them.
+ *
+ * <p>Each route reads the user's like first, then the columns. A tap of the user that arrives in between counts twice in
+ * this one answer. In the other order the user would miss their own tap.
+ */
+final class CountRoutes {
+    private static final byte[] POST = JsonBytes.ascii("{\"post\":");
+    private static final byte[] SAMPLE = JsonBytes.ascii(",\"sample\":");
+    private static final byte[] POSTS = JsonBytes.ascii("{\"posts\":{");
+    private static final byte[] LIKED = JsonBytes.ascii("{\"liked\":{");
+
+    private static final int USUAL_BYTES = 256;
+    private static final int USUAL_BYTES_A_POST = 80;
+
+    private static final String FIELD = "posts";
+
+    private final Services services;
+    private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
+
+    /** The members {@code as_of} and {@code behind}, encoded once for many answers. */
+    private record FreshnessJson(Freshness freshness, String members) {}
+
+    CountRoutes(Services services) {
+        this.services = services;
+    }
+
+    /** {@code GET /v1/posts/{post}/likes}: the count of one post, and its first likers. */
+    void count(Request request, Responder responder) {
+        Subject post = Subject.post(request.pathId("post"));
+        Session session = SessionToken.of(request, request.caller().user());
+        services.reader().run(responder, reader -> responder.respond(readCount(reader, request, post, session)));
+    }
+
+    private Response readCount(LikeReader reader, Request request, Subject post, Session session) {
+        String user = request.caller().user();
+        Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
+        SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
+        PnVector columns = reader.columns(post);
+        boolean hidden = reader.isHidden(post.id(), user);
+
+        JsonBytes json = new JsonBytes(USUAL_BYTES + post.id().length());
+        Answers.count(json.raw(POST).string(post.id()).raw(','), withOwnTap(columns, like), hidden);
+        // A short sample, or an ETag that changes with the sample, would reveal a hidden count.
+        if (!hidden) {
+            Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
+        }
+        Freshness freshness = services.view().freshness();
+        if (user != null) {
+            return Answers.forUser(Answers.liked(append(json, freshness), like).raw('}'), user, session);
+        }
+        // The ETag leaves out as_of, so that regions that agree give the same tag.
+        String tag = EntityTag.of(json.hash(freshness.behind().hashCode()));
+        append(json, freshness).raw('}');
+        Response response = EntityTag.matches(request, tag)
+                ? Response.empty(Status.NOT_MODIFIED, Answers.UNCHANGED)
+                : Response.of(Status.OK, Answers.anonymous(freshness), json);
+        return response.with(EntityTag.HEADER, tag);
+    }
+
+    private boolean seesSample(Request request) {
+        return services.likersVisibility() != LikersVisibility.SCOPE
+                || request.caller().has(LikersVisibility.SCOPE_NAME);
+    }
+
+    /** {@code GET /v1/likes?posts=…}: the counts of a page of posts. */
+    void page(Request request, Responder responder) {
+        respondPage(request, responder, request.query().ids(FIELD, LikesApi.POSTS_MAX));
+    }
+
+    /** {@code POST /v1/likes:lookup}: as {@link #page}, for ids that are too long for a query. */
+    void lookup(Request request, Responder responder) {
+        JsonFields body = JsonFields.read(request.body());
+        body.requireOnly(Set.of(FIELD));
+        body.require(FIELD);
+        List<String> posts = body.ids(FIELD, LikesApi.POSTS_MAX);
+        if (posts.isEmpty()) {
+            throw ProblemException.field(FIELD, "posts: none (expected: 1 to " + LikesApi.POSTS_MAX + " ids)");
+        }
+        respondPage(request, responder, posts.stream().distinct().toList());
+    }
+
+    private void respondPage(Request request, Responder responder, List<String> posts) {
+        String user = request.caller().user();
+        Session session = SessionToken.of(request, user);
+        services.reader().run(responder, reader -> responder.respond(readPage(reader, posts, user, session)));
+    }
+
+    private Response readPage(LikeReader reader, List<String> posts, String user, Session session) {
+        List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
+        PnVector[] columns = new PnVector[posts.size()];
+        Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));
+        boolean[] hidden = reader.areHidden(posts, user);
+
+        JsonBytes json = new JsonBytes(USUAL_BYTES_A_POST * posts.size()).raw(POSTS);
+        for (int i = 0; i < columns.length; i++) {
+            memberName(json, posts, i).raw('{');
+            if (user == null) {
+                Answers.count(json, columns[i].count(), hidden[i]);
+            } else {
+                Answers.count(json, withOwnTap(columns[i], likes.get(i)), hidden[i]);
+                Answers.liked(json, likes.get(i));
+            }
+            json.raw('}');
+        }
+        Freshness freshness = services.view().freshness();
+        append(json.raw('}'), freshness).raw('}');
+        return user == null
+                ? Response.of(Status.OK, Answers.anonymous(freshness), json)
+                : Answers.forUser(json, user, session);
+    }
+
+    /** {@code GET /v1/me/liked?posts=…}: which of these posts the user likes. */
+    void liked(Request request, Responder responder) {
+        List<String> posts = request.query().ids(FIELD, LikesApi.POSTS_MAX);
+        String user = services.credentials().requireUser(request);
+        Session session = SessionToken.of(request, user);
+        services.respondFromDisk(responder, () -> {
+            List<SessionOverlay> likes = services.reader().likes(posts, user, session);
+            JsonBytes json = new JsonBytes(USUAL_BYTES).raw(LIKED);
+            for (int i = 0; i < posts.size(); i++) {
+                memberName(json, posts, i).bool(likes.get(i).liked());
+            }
+            return Answers.forUser(json.raw('}').raw('}'), user, session);
+        });
+    }
+
+    /** {@code GET /v1/me/likes/{post}}: the user's like of one post; 404 if there is none. */
+    void myLike(Request request, Responder responder) {
+        String post = request.pathId("post");
+        String user = services.credentials().requireUser(request);
+        Session session = SessionToken.of(request, user);
+        services.respondFromDisk(responder, () -> readMyLike(services.reader(), post, user, session));
+    }
+
+    private static Response readMyLike(LikeReader reader, String post, String user, Session session) {
+        RegisterKey key = RegisterKey.like(post, user);
+        Register register = reader.register(key);
+        SessionOverlay like = SessionOverlay.of(register, session.tapOn(post));
+        if (!like.liked()) {
+            throw new ProblemException(ProblemType.NOT_FOUND, "no like of this user")
+                    .with(Answers.SESSION, SessionToken.encode(user, session));
+        }
+        long count = withOwnTap(reader.columns(key.subject()), like);
+        JsonBytes json = Answers.postAndUser(new JsonBytes(USUAL_BYTES).raw('{'), key);
+        Answers.count(Answers.liked(json, true).raw(','), count, reader.isHidden(post, user));
+        // A like that only the session knows has no version here.
+        if (!like.bySession()) {
+            Answers.version(json, register.stamp());
+        }
+        return Answers.forUser(json.raw('}'), user, session);
+    }
+
+    /** The count, including the user's tap that has not arrived at this node yet. */
+    private static long withOwnTap(PnVector columns, SessionOverlay like) {
+        return Math.max(0, columns.raw() + like.delta());
+    }
+
+    private static JsonBytes memberName(JsonBytes json, List<String> names, int index) {
+        return (index == 0 ? json : json.raw(',')).string(names.get(index)).raw(':');
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals would cost as much as encoding
+    private JsonBytes append(JsonBytes json, Freshness freshness) {
+        FreshnessJson encoded = lastFreshness;
+        if (encoded.freshness() != freshness) {
+            JsonBytes members = new JsonBytes(USUAL_BYTES);
+            members.plain(",\"as_of\":").string(Answers.rfc3339(freshness.asOf()));
+            Answers.strings(members.plain(",\"behind\":"), List.copyOf(freshness.behind()));
+            encoded = new FreshnessJson(freshness, members.toString());
+            lastFreshness = encoded;
+        }
+        return json.plain(encoded.members());
+    }
+}

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The console: a page and what it is made of, static files beside this class. They hold no data, and get all from the API of
- * the port that they came from; the page can load and reach nothing else, see {@link #POLICY}.
+ * Serves the console: a page and its static files. The files hold no data. The page reads everything from the API of
+ * its own port, and {@link #POLICY} forbids all other sources.
  */
 enum Console {
     /** All nodes of this process, with faults and scenarios. */
@@ -18,12 +18,12 @@ enum Console {
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-    /** What stands in the page in the place of the mode. */
+    /** The placeholder for the mode in the page. */
     private static final String MODE = "data-mode=\"\"";
-    /** {@code docs/operations.md} in the sources: alerts lead there, so it is where the alerts' rows are. */
+    /** {@code docs/operations.md} in the sources. The console serves it because its alerts link to it. */
     private static final String RUNBOOKS = "operations.md";
 
-    /** All but the page itself. */
+    /** All files except the page itself. */
     static final List<String> FILES = List.of(
             "columns.js",
             "console.css",

@@ -16,19 +16,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What of the node the HTTP side works with.
+ * The parts of the node that the HTTP side uses.
  *
- * @param taps takes taps
- * @param reads counts and registers
- * @param receipts answers that were kept
- * @param events the own log
- * @param view the node itself
- * @param audits audits of the store
- * @param retirements takes replicas out of the cluster
- * @param backups copies the store
- * @param faults there only in development and chaos modes; without, its routes are not there
- * @param config the effective settings by name, secrets masked
- * @param observed what is counted and shown
+ * @param events this replica's own log
+ * @param faults present only in development and chaos modes
+ * @param config the effective settings by name, with secrets masked
  * @param clock for {@code Date} and the uptime; never for versions
  */
 public record HttpBackend(

@@ -18,26 +18,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The HTTP side's settings.
+ * The settings of the HTTP side.
  *
- * @param http where clients are served; port 0 for a free one
- * @param admin where operators are
- * @param tls the public port's certificate; none to serve in clear
- * @param adminTls the admin port's
- * @param corsOrigins whose pages may use the public port from a browser: origins as browsers send them, or a star; none as a
- *     rule
- * @param limits what is taken of clients
- * @param timeouts how long they are waited for
+ * @param http the address of the public port; port 0 picks a free one
+ * @param admin the address of the admin port
+ * @param tls the certificate of the public port; empty for plain HTTP
+ * @param adminTls the certificate of the admin port
+ * @param corsOrigins origins whose pages may use the public port, as browsers send them, or a star
  * @param eventLoops threads for network I/O, for both ports together
- * @param readThreads threads that may wait for a disk
- * @param readQueueMax reads that may wait for one of them; more are shed
- * @param batchesMax batches of taps that are worked on at once; more are shed before they are read
- * @param live how counts are pushed
- * @param events how events are followed
- * @param drainMillis how long requests that are under way may take when the node stops
- * @param auth how callers are known
- * @param rates how often clients may call
- * @param insecure whether addresses other than loopback are taken although anyone may then claim to be anyone
+ * @param readThreads threads that may wait for the disk
+ * @param readQueueMax the most reads that wait for a read thread; more get 503
+ * @param batchesMax the most batches that run at once; more get 503 before their body is read
+ * @param followersMax the most clients that follow the events at once; more get 503
+ * @param drainMillis how long running requests may take when the node stops
+ * @param insecure whether a port without authentication may listen on an address other than loopback
  */
 public record HttpSettings(
         InetSocketAddress http,
@@ -84,7 +78,7 @@ public record HttpSettings(
         Limits.requireBetween("drain-timeout", drainMillis, 0, 3_600_000);
     }
 
-    /** What is meant to fit most: no other origins, half of the processors for event loops, reads that may wait for a disk. */
+    /** The default settings: no CORS, authentication or rate limits. */
     public static HttpSettings of(InetSocketAddress http, InetSocketAddress admin) {
         int processors = Runtime.getRuntime().availableProcessors();
         return new HttpSettings(

@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import java.util.List;
 import java.util.Optional;
 
-/** The nodes of this process, one a region; in development only. Safe for all threads; never blocks. */
+/** The nodes of this process, one for each region. Development only. Safe for all threads; never blocks. */
 public interface Neighbours {
     /** The regions, in the order in which they were started. */
     List<String> regions();

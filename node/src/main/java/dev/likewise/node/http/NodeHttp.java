@@ -37,8 +37,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Both HTTP servers of a node. A node starts this last and stops it first: {@link #drain} while the writers still run, {@link
- * #close} when nothing is left to say.
+ * Both HTTP servers of a node. A node starts them last and stops them first: it calls {@link #drain} while the writers
+ * still run, and then {@link #close}.
  */
 public final class NodeHttp implements AutoCloseable {
     private final EventLoops loops;
@@ -73,10 +73,10 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /**
-     * Listens on both ports, the admin port first, so that who sees the public one can ask whether it is ready.
+     * Listens on both ports. The admin port opens first, so a client that reaches the public port can ask for
+     * readiness.
      *
-     * @throws IOException if an address cannot be had, or a file with keys or a certificate not be used; then nothing is left
-     *     running
+     * @throws IOException if an address, a key file or a certificate cannot be used; nothing is left running then
      */
     public static NodeHttp start(HttpSettings settings, HttpBackend backend) throws IOException {
         return start(settings, backend, Optional.empty(), System::nanoTime);
@@ -92,7 +92,7 @@ public final class NodeHttp implements AutoCloseable {
         return start(settings, backend, neighbours, System::nanoTime);
     }
 
-    /** @param nanos for how often one may call */
+    /** @param nanos the monotonic clock of the rate limits */
     static NodeHttp start(HttpSettings settings, HttpBackend backend, LongSupplier nanos) throws IOException {
         return start(settings, backend, Optional.empty(), nanos);
     }
@@ -211,14 +211,14 @@ public final class NodeHttp implements AutoCloseable {
         return all;
     }
 
-    /** What the public port serves besides for a page that shows all nodes of this process. */
+    /** The additional routes for the console that shows all nodes of this process. */
     private static List<RouteSpec> developmentRoutes(Neighbours neighbours) {
         return with(
                 Console.DEVELOPMENT.routes(),
                 List.of(RouteSpec.get(RegionsMount.ROOT, new RegionsMount(neighbours)::list)));
     }
 
-    /** The public port's table; a test holds {@code openapi.yaml} against it. */
+    /** The public port's table. A test compares it with {@code openapi.yaml}. */
     static List<RouteSpec> publicRoutes(Services likes, LiveApi live, EventHub events, EventLog log, int batchesMax) {
         List<RouteSpec> routes = new ArrayList<>(LikesApi.routes(likes, batchesMax));
         routes.addAll(live.routes());
@@ -244,32 +244,32 @@ public final class NodeHttp implements AutoCloseable {
         return adminPort;
     }
 
-    /** Where clients are served. */
+    /** The address of the public port. */
     public InetSocketAddress httpAddress() {
         return publicPort.address();
     }
 
-    /** Where operators are. */
+    /** The address of the admin port. */
     public InetSocketAddress adminAddress() {
         return adminPort.address();
     }
 
     /**
-     * Takes no more clients and answers what is under way; the admin port goes on, to say that the node is not ready. Blocks up
-     * to the drain timeout.
+     * Accepts no more clients and answers the running requests. The admin port stays open, to report that the node is
+     * not ready. Blocks up to the drain timeout.
      *
-     * @return whether all was answered in time
+     * @return whether all requests were answered in time
      */
     public boolean drain() throws InterruptedException {
         return publicPort.drain(drainMillis);
     }
 
-    /** How long the certificates hold that both ports show. */
+    /** The validity periods of the certificates of both ports. */
     public List<CertificateTerm> certificates() {
         return tls().map(Tls::term).toList();
     }
 
-    /** Why files with keys and certificates as they are now cannot be used, a sentence each; what was read before holds. */
+    /** One sentence for each key or certificate file that is unusable now. Its previous content stays in use. */
     public List<String> fileTroubles() {
         return Stream.concat(auth.fileTroubles().stream(), tls().flatMap(each -> each.trouble().stream()))
                 .toList();
@@ -289,17 +289,17 @@ public final class NodeHttp implements AutoCloseable {
         return publicPort.bodyBytesHeld();
     }
 
-    /** How many posts all who watch watch together. */
+    /** The number of watched posts, summed over all clients. */
     public int watchedPosts() {
         return live.watched();
     }
 
-    /** How many follow the events. */
+    /** The number of clients that follow the events. */
     public int followers() {
         return events.following();
     }
 
-    /** Stops both servers at once. Reads that were begun are finished, so the store is to be closed after this. */
+    /** Stops both servers at once. Running reads finish first, so close the store after this call. */
     @Override
     public void close() {
         publicPort.close();

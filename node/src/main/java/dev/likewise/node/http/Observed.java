@@ -16,7 +16,9 @@ public record Observed(HttpCounters counters, RequestObserver requests, Scraper 
         return new Observed(new HttpCounters(), RequestObserver.NONE, Scraper.NONE, n -> List.of());
     }
 
-    /** This node's metrics as text, see {@code docs/metrics.md}. Safe for all threads; may block for some milliseconds. */
+    /**
+     * This node's metrics as text, see {@code docs/metrics.md}. Safe for all threads; may block for some milliseconds.
+     */
     @FunctionalInterface
     public interface Scraper {
         /** Has no metrics. */

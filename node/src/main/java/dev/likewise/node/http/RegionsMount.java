@@ -15,11 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code /_dev/{region}/…}: both ports of each node of this process under one, for a page that may talk to one only. What an
- * admin port serves goes there, all else to the public port.
+ * {@code /_dev/{region}/…}: serves both ports of every node of this process under one port, because the console may
+ * reach only its own origin. Admin paths go to the node's admin port, all others to its public port.
  */
 final class RegionsMount implements Mount {
-    /** Where it begins. */
     static final String ROOT = "/_dev";
 
     private static final String PREFIX = ROOT + "/";
@@ -65,7 +64,7 @@ final class RegionsMount implements Mount {
         return path.startsWith(ADMIN) || ADMIN_ALONE.contains(path);
     }
 
-    /** The public port may be open to others; the admin port never is in development, and this is no way around. */
+    /** In development the admin port is local. The public port may be open, and must not be a way around that. */
     private static Place admin(NodeHttp servers, String path, InetAddress client) {
         if (!client.isLoopbackAddress()) {
             throw new ProblemException(

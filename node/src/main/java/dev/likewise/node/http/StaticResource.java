@@ -18,22 +18,18 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
 
-/**
- * Content that never changes, compressed once for whoever takes that, with a strong tag for either form; whoever has it already
- * is told so.
- */
+/** Serves content that never changes. The content is compressed once, and each form has a strong ETag. */
 final class StaticResource implements Route {
     private final Form plain;
     private final Form packed;
 
     /**
-     * One form of the content.
+     * The plain or the compressed form of the content.
      *
-     * @param tag strong
-     * @param unchanged what an answer without the content carries
-     * @param headers what one with it does
+     * @param unchanged the headers of a 304
+     * @param headers the headers of a 200
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Form(String tag, HeaderBlock unchanged, HeaderBlock headers, byte[] content) {
         static Form of(byte[] content, HeaderBlock always, String... more) {
             HeaderBlock unchanged = always.and(EntityTag.HEADER, EntityTag.strong(content));
@@ -47,7 +43,7 @@ final class StaticResource implements Route {
         }
     }
 
-    /** @param always headers that all answers carry: names and values in turn */
+    /** @param always headers of all answers, as pairs of name and value */
     StaticResource(byte[] content, String contentType, String... always) {
         HeaderBlock common = HeaderBlock.of(always).and("Vary", "Accept-Encoding");
         plain = Form.of(content, common, "Content-Type", contentType);
@@ -76,7 +72,7 @@ final class StaticResource implements Route {
         responder.respond((takesGzip(request) ? packed : plain).answer(request));
     }
 
-    /** Whoever names it and does not say that it is unwanted; who says nothing gets the content as it is. */
+    /** Whether the client names gzip with a quality above 0. */
     private static boolean takesGzip(Request request) {
         return request.headers(HeaderNames.ACCEPT_ENCODING).stream()
                 .flatMap(field -> Arrays.stream(field.toLowerCase(Locale.ROOT).split(",", -1)))
@@ -89,7 +85,7 @@ final class StaticResource implements Route {
         try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
             gzip.write(content);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory failed", e);
+            throw new UncheckedIOException("gzip failed in memory", e);
         }
         return packed.toByteArray();
     }
@@ -110,7 +106,7 @@ final class StaticResource implements Route {
     }
 
     private static RouteSpec publicFile(String name, Media media, String contentType) {
-        // Kept for as long as a change of the file may take to reach all pages.
+        // A changed file reaches all pages within five minutes.
         return RouteSpec.get(
                 "/" + name,
                 media,

@@ -16,7 +16,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Status;
 import java.util.Set;
 
-/** Changes that an operator makes: retire a replica, back up the store. Both answer when the change is done. */
+/** Work that an operator starts. Retiring a replica and backing up answer when they are done; audits run on. */
 record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Audits audits) {
     private static final String REPLICA = "replica";
     private static final String NAME = "name";
@@ -118,7 +118,7 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
 
     private AuditReport find(String id) {
         return audits.find(id)
-                .orElseThrow(() ->
-                        new ProblemException(ProblemType.NOT_FOUND, "audit: none of that name, or it is forgotten"));
+                .orElseThrow(() -> new ProblemException(
+                        ProblemType.NOT_FOUND, "audit: unknown id, or the report is no longer kept"));
     }
 }

@@ -17,7 +17,6 @@ import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,15 +39,16 @@ final class StatusRoutes {
     }
 
     /**
-     * {@code GET /readyz}: whether the node serves reads, and with {@code ?for=writes} whether it takes taps. A node with a full
-     * disk still serves counts. Two answers keep its reads in a load balancer, also where it is the region's only node.
+     * {@code GET /readyz}: whether the node serves reads, and with {@code ?for=writes} whether it takes taps. A node
+     * with a full disk still serves counts. Two answers keep its reads in a load balancer, also where it is the
+     * region's only node.
      */
     void readiness(Request request, Responder responder) {
         List<String> reasons = reasons(request.query().text("for"));
         respond(
                 responder,
                 reasons.isEmpty() ? Status.OK : Status.UNAVAILABLE,
-                members("ready", reasons.isEmpty(), "reasons", reasons));
+                new Readiness(reasons.isEmpty(), reasons));
     }
 
     private List<String> reasons(String purpose) {
@@ -142,12 +142,14 @@ final class StatusRoutes {
         respond(responder, Status.OK, Map.of("members", members));
     }
 
-    /** {@code GET /v1/admin/state}: digests of each shard, to compare nodes without reading all posts. May take seconds. */
+    /**
+     * {@code GET /v1/admin/state}: digests of each shard, to compare nodes without reading all posts. May take seconds.
+     */
     void digests(Request request, Responder responder) {
         pool.run(
                 responder,
                 () -> respond(
-                        responder, Status.OK, members("replica", view.self().toString(), "shards", view.digests())));
+                        responder, Status.OK, new NodeView.Digests(view.self().toString(), view.digests())));
     }
 
     void top(Request request, Responder responder) {
@@ -155,7 +157,7 @@ final class StatusRoutes {
         respond(
                 responder,
                 Status.OK,
-                members("posts", backend.observed().hotPosts().top(n), "window_seconds", HotPosts.WINDOW_SECONDS));
+                new HotPosts.Top(backend.observed().hotPosts().top(n), HotPosts.WINDOW_SECONDS));
     }
 
     private static int posts(String text) {
@@ -164,18 +166,12 @@ final class StatusRoutes {
         }
         int n = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
         if (n < 1 || n > HotPosts.POSTS_MAX) {
-            throw ProblemException.field("n", "n: not so many posts (expected: 1 to " + HotPosts.POSTS_MAX + ")");
+            throw ProblemException.field("n", "n: out of range (expected: 1 to " + HotPosts.POSTS_MAX + ")");
         }
         return n;
     }
 
-    /** Two members in this order. */
-    private static Map<String, Object> members(String first, Object one, String second, Object other) {
-        Map<String, Object> members = new LinkedHashMap<>();
-        members.put(first, one);
-        members.put(second, other);
-        return members;
-    }
+    private record Readiness(boolean ready, List<String> reasons) {}
 
     private static void respond(Responder responder, Status status, Object body) {
         responder.respond(AdminApi.json(status, body));

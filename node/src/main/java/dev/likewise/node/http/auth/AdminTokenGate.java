@@ -11,9 +11,10 @@ import java.security.MessageDigest;
 import java.util.Set;
 
 /**
- * Lets those in who have the admin port's token. No web page has it, so neither {@code Host} nor {@code Origin} matter any
- * more. Whether the node lives and takes requests everybody may ask: what starts nodes has no place for a secret. Everybody
- * may load the console, too, as a browser has no token before a page asks for it; the page holds no data.
+ * Admits requests that have the admin token. No foreign page has it, so {@code Host} and {@code Origin} need no check.
+ *
+ * <p>Health checks are open, because supervisors have no place for a secret. The console's files are open, because a
+ * browser has no token until the page asks for it. Those files hold no data.
  */
 final class AdminTokenGate implements Gate {
     private static final Set<String> OPEN = Set.of("/healthz", "/readyz", "/");
@@ -53,7 +54,7 @@ final class AdminTokenGate implements Gate {
             this.token = token;
         }
 
-        /** Reads it from a file: one line of ASCII without spaces. Blocks. */
+        /** Reads the token from a file with one line of ASCII without spaces. Blocks. */
         static AdminToken read(Path path) throws KeyFileException {
             SecretFile file = new SecretFile(
                     "admin-token-file",
@@ -72,7 +73,7 @@ final class AdminTokenGate implements Gate {
             return new AdminToken(token);
         }
 
-        /** Whether this is it; how long that takes says nothing about where they differ. */
+        /** Compares in constant time. */
         boolean matches(String given) {
             return MessageDigest.isEqual(token, given.getBytes(StandardCharsets.ISO_8859_1));
         }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Everything that decides who is who, with its threads. Safe for all threads. */
+/** Sets up authentication for both ports, and owns its threads and watched files. Safe for all threads. */
 public final class Auth implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
@@ -39,7 +39,7 @@ public final class Auth implements AutoCloseable {
         } else {
             adminGate = Optional.empty();
         }
-        // Threads come last: nothing throws after them.
+        // Threads start last, so that no exception leaves one running.
         pool = settings.jwt().map(jwt -> new BoundedThreads("likewise-auth", jwt.threads(), jwt.queueMax()));
         credentials = cache.isPresent()
                 ? new BearerCredentials(cache.get(), pool.orElseThrow(), counters)
@@ -49,11 +49,10 @@ public final class Auth implements AutoCloseable {
     }
 
     /**
-     * Reads the files and starts. Blocks.
+     * Reads the files and starts the threads. Blocks.
      *
-     * @param clock the time of day, for tokens
-     * @param counters what becomes of tokens
-     * @throws IOException if a file cannot be used; then nothing is left running
+     * @param clock the time of day, for the validity of tokens
+     * @throws IOException if a file cannot be used; nothing is left running then
      */
     public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
         return new Auth(settings, clock, counters);
@@ -81,17 +80,17 @@ public final class Auth implements AutoCloseable {
         return new WatchedFiles<>(files, () -> new TokenCache(new TokenVerifier(jwt), clock, Ticker.systemTicker()));
     }
 
-    /** Who calls the public port. */
+    /** Identifies the callers of the public port. */
     public Credentials credentials() {
         return credentials;
     }
 
-    /** Who may use the admin port, if that is asked by a token. */
+    /** The gate of the admin port; empty if that port has no token. */
     public Optional<Gate> adminGate() {
         return adminGate;
     }
 
-    /** Why files as they are now cannot be used, a sentence each. */
+    /** One sentence for each file that is unusable now. */
     public List<String> fileTroubles() {
         return files.stream().flatMap(file -> file.trouble().stream()).toList();
     }

@@ -5,28 +5,26 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How callers are known, and what they may see and do.
+ * How callers are identified, and what they may see.
  *
- * @param jwt how tokens are checked; without, everybody is verified: {@code auth none}
- * @param likersVisibility who may see who likes a post
- * @param adminTokenFile the file with the token that the admin port asks for; without, that port has to be on loopback
+ * @param jwt how tokens are checked; empty for {@code auth none}, which trusts every caller
+ * @param adminTokenFile holds the token of the admin port; without it, that port must listen on loopback
  */
 public record AuthSettings(
         Optional<JwtSettings> jwt, LikersVisibility likersVisibility, Optional<Path> adminTokenFile) {
-    /** Believes everybody; likers are shown to users. */
+    /** Trusts every caller, and shows likers to users. */
     public static final AuthSettings NONE =
             new AuthSettings(Optional.empty(), LikersVisibility.USERS, Optional.empty());
 
-    /** Who may see who likes a post. */
+    /** The callers that may list the likers of a post. */
     public enum LikersVisibility {
-        /** Everyone, also nobody in particular. */
+        /** All callers, including anonymous ones. */
         EVERYONE,
-        /** Whoever says who they are; the sample of three beside a count is for everyone still. */
+        /** Identified users. Anonymous callers still see the sample beside a count. */
         USERS,
-        /** Who has the scope {@link #SCOPE_NAME}, and that goes for the sample too. */
+        /** Callers with the scope {@link #SCOPE_NAME}. The sample needs the scope too. */
         SCOPE;
 
-        /** The scope that shows them. */
         public static final String SCOPE_NAME = "likers:read";
     }
 }

@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Believes signed tokens and nothing else: {@code auth jwt}. A token that is remembered is answered for at once; any other is
- * checked by other threads while the event loop goes on.
+ * {@code auth jwt}: identifies callers by signed bearer tokens (RFC 6750). A cached token is answered at once. Other
+ * tokens are verified on separate threads, so the event loop never waits.
  *
- * <p>Two requests of one connection with the same token stay in their order: a like and the unlike behind it must not change
- * places because the first had to wait for its signature. So whoever comes while the token is being checked waits too.
+ * <p>Requests with the same token keep their order: an unlike must not overtake a like that waits for its signature
+ * check. So a request that arrives during the check waits too.
  */
 public final class BearerCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(BearerCredentials.class);
@@ -44,23 +44,23 @@ public final class BearerCredentials implements Credentials {
 
     private static final String CHALLENGE = "WWW-Authenticate";
     private static final int RETRY_SECONDS = 1;
-    /** New keys are seen within a second after their file has changed; until it has, that may take minutes. */
+    /** The node sees a changed key file within a second, but a new key may take minutes to reach the file. */
     private static final int KEY_RETRY_SECONDS = 5;
 
-    /** The longest token that is looked at; longer ones cost nothing. */
+    /** Longer tokens are refused without any work. */
     private static final int CHARACTERS_MAX = 8 << 10;
 
     private final HttpCounters counters;
     private final WatchedFiles<TokenCache> cache;
     private final BoundedThreads pool;
-    /** What waits for a token that is being checked; each list is touched by its own event loop only. */
+    /** The requests that wait for a token's check. Only its own event loop touches each list. */
     private final Map<PendingCheck, List<Waiting>> unchecked = new ConcurrentHashMap<>();
 
     private record PendingCheck(Executor loop, TokenDigest digest) {}
 
     private record Waiting(Awaiting asker, Consumer<Caller> next) {}
 
-    /** What came of a token: one of both is {@code null}. */
+    /** The result of a check. Exactly one component is {@code null}. */
     private record Verdict(Caller caller, RejectedToken rejected) {}
 
     BearerCredentials(WatchedFiles<TokenCache> cache, BoundedThreads pool, HttpCounters counters) {
@@ -121,7 +121,7 @@ public final class BearerCredentials implements Credentials {
         }
     }
 
-    /** {@code null} for a token that is not remembered. */
+    /** The cached verdict; {@code null} if there is none. */
     private static Verdict recall(TokenCache cache, TokenDigest digest) {
         try {
             Caller caller = cache.recall(digest);
@@ -137,7 +137,7 @@ public final class BearerCredentials implements Credentials {
         } catch (RejectedToken e) {
             return new Verdict(null, e);
         } catch (RuntimeException e) {
-            // Whoever waits has to be answered, also if this is a bug.
+            // The waiting requests need an answer even after a bug.
             SafeLog.error(LOG, "A token could not be checked", e);
             return new Verdict(null, RejectedToken.temporary(null, "the token cannot be checked"));
         }
@@ -162,7 +162,7 @@ public final class BearerCredentials implements Credentials {
         next.accept(verdict.caller());
     }
 
-    /** The token of a request as it is written there. */
+    /** As {@link #tokenOf}, and counts a malformed token. */
     private String token(Request request) {
         try {
             return tokenOf(request);
@@ -173,9 +173,10 @@ public final class BearerCredentials implements Credentials {
     }
 
     /**
-     * The token, {@code null} if there is none.
+     * The token of a request; {@code null} if it has none. It is in {@code Authorization}, or in a WebSocket
+     * subprotocol, because pages cannot set headers on a socket.
      *
-     * @throws ProblemException 401 if there are two, of another scheme, or too long to be looked at
+     * @throws ProblemException 401 for two tokens, another scheme, or a token that is too long
      */
     static String tokenOf(Request request) {
         List<String> values = request.headers(HeaderNames.AUTHORIZATION);
@@ -193,7 +194,7 @@ public final class BearerCredentials implements Credentials {
         return values.isEmpty() ? ofSubprotocol(offered.get(0)) : ofHeader(values.get(0));
     }
 
-    /** Whether a subprotocol is none, but a token. */
+    /** Whether a subprotocol carries a token. */
     public static boolean isToken(String subprotocol) {
         return subprotocol.startsWith(SUBPROTOCOL);
     }
@@ -209,16 +210,12 @@ public final class BearerCredentials implements Credentials {
 
     private static String ofHeader(String value) {
         if (!value.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            throw invalid("of another scheme than Bearer");
+            throw invalid("the scheme is not Bearer");
         }
         return shortEnough(value.substring(SCHEME.length()));
     }
 
-    /**
-     * The token itself.
-     *
-     * @throws ProblemException 401 if it is too long to be looked at
-     */
+    /** @throws ProblemException 401 if the token is too long */
     private static String shortEnough(String token) {
         if (token.length() > CHARACTERS_MAX) {
             throw invalid("the token is longer than " + CHARACTERS_MAX + " characters");
@@ -226,7 +223,6 @@ public final class BearerCredentials implements Credentials {
         return token;
     }
 
-    /** Nothing was said where a token is needed. */
     static ProblemException missingToken() {
         return new ProblemException(
                         ProblemType.UNAUTHORIZED, "Authorization: missing (expected: Bearer and a token, once)")
@@ -244,7 +240,7 @@ public final class BearerCredentials implements Credentials {
                 .with(CHALLENGE, "Bearer error=\"insufficient_scope\", scope=\"" + scope + "\"");
     }
 
-    /** With {@code Retry-After} where the same token may be verified later: a client then keeps what it wanted to do. */
+    /** Adds {@code Retry-After} if the same token may be accepted later. The client then keeps its taps. */
     private static ProblemException rejected(RejectedToken token) {
         ProblemException problem = invalid(token.getMessage());
         return token.isWorthAnotherTry() ? problem.retryAfter(KEY_RETRY_SECONDS) : problem;

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Believes what a request says, and lets everyone do everything: {@code auth none}, for development. The header's bytes are
- * UTF-8 as they are, the query's are percent-encoded.
+ * {@code auth none}, for development: trusts the user id in a request, and grants every scope. The id is raw UTF-8 in
+ * the header, or percent-encoded in the query.
  */
 public final class ClaimedCredentials implements Credentials {
     private static final String HEADER = "X-User-Id";
@@ -30,7 +30,7 @@ public final class ClaimedCredentials implements Credentials {
 
     @Override
     public void identify(String token, Awaiting asker, Consumer<Caller> next) {
-        throw ProblemException.field("token", "token: not asked for by this node (expected: ?user= in the address)");
+        throw ProblemException.field("token", "token: this node uses no tokens (expected: ?user= in the address)");
     }
 
     private static String user(Request request) {
@@ -52,7 +52,7 @@ public final class ClaimedCredentials implements Credentials {
         return user;
     }
 
-    /** Whoever says nothing may still do all that needs no user. */
+    /** An anonymous caller may do everything that needs no user. */
     @Override
     public boolean areMissing(Request request) {
         return false;

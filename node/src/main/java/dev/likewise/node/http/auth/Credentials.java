@@ -7,17 +7,17 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import java.util.function.Consumer;
 
-/** How callers say who they are; what to answer where they did not say enough depends on it. Safe for all threads. */
+/** Identifies callers, and refuses callers that lack a user or a scope. Safe for all threads; never blocks. */
 public interface Credentials extends Identification {
     /**
-     * Finds out for whom a token stands that did not come with a request.
+     * Identifies the caller by a token from a socket message.
      *
-     * @param next told who it is, on {@link Awaiting#executor}; not if this throws or refuses
-     * @throws ProblemException if tokens are not what counts here
+     * @param next gets the caller, on {@link Awaiting#executor}; not called if this method throws or refuses
+     * @throws ProblemException if the token is refused at once, or this node uses no tokens
      */
     void identify(String token, Awaiting asker, Consumer<Caller> next);
 
-    /** Whether a request cannot turn out to be anybody's. */
+    /** Whether the request's head lacks the credentials that this node asks for. */
     boolean areMissing(Request request);
 
     /** The problem of a request that needs a user and names none. */
@@ -37,9 +37,9 @@ public interface Credentials extends Identification {
     }
 
     /**
-     * Sees to it that a caller may do what not everybody may.
+     * Checks that the caller has a scope. Only {@code auth jwt} has callers that lack one.
      *
-     * @throws ProblemException 401 for nobody in particular, 403 for one who lacks the scope
+     * @throws ProblemException 401 for an anonymous caller, 403 for a user without the scope
      */
     default void requireScope(Request request, String scope) {
         if (!request.caller().has(scope)) {

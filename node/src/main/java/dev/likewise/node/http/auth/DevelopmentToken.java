@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A token as an identity provider would give it out, for trying things: HS256 with the secret of {@code jwt-secret-file}.
+ * A token for development, like one from an identity provider: HS256 with the secret of {@code jwt-secret-file}.
  *
  * @param user {@code sub}
- * @param scopes what else the user may; the claim is left out if there are none
+ * @param scopes the scope claim; it is left out if there are none
  * @param issuer {@code iss}
  * @param audience {@code aud}
  * @param issuedAt {@code iat}, to the second
- * @param ttl until {@code exp}
+ * @param ttl the time until {@code exp}
  */
 public record DevelopmentToken(
         String user,
@@ -33,7 +33,7 @@ public record DevelopmentToken(
         Optional<String> audience,
         Instant issuedAt,
         Duration ttl) {
-    /** @throws IllegalArgumentException if no node would believe it; one sentence */
+    /** @throws IllegalArgumentException if no node would accept the token; the message is one sentence */
     public DevelopmentToken {
         scopes = List.copyOf(scopes);
         Ids.check("user", user);
@@ -48,7 +48,7 @@ public record DevelopmentToken(
         }
     }
 
-    /** When it is not good any more. */
+    /** The value of {@code exp}. */
     public Instant expiresAt() {
         return Instant.ofEpochSecond(issuedAt.getEpochSecond() + ttl.toSeconds());
     }

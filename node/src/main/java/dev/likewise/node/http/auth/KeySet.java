@@ -28,9 +28,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All keys whose signatures are verified. Immutable. */
+/**
+ * The keys that may sign tokens, read from a secret file and from a JWK set. Unusable keys in a set are skipped, as RFC
+ * 7517 asks. The type of a key decides its algorithm; the token never does. Immutable.
+ */
 final class KeySet {
-    /** How many keys one token is tried with, so that a bad one does not cost more than a few signatures. */
+    /** The most keys tried for one token. This bounds the cost of a bad token. */
     static final int TRIES_MAX = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(KeySet.class);
@@ -45,11 +48,10 @@ final class KeySet {
     private final List<TokenKey> keys;
 
     /**
-     * A key, bound to the one algorithm that it is used with: no token can choose another. Safe for all threads.
+     * A key and its only algorithm. Safe for all threads.
      *
      * @param id its {@code kid}; empty if it has none
      * @param algorithm HS256, RS256 or ES256
-     * @param verifier knows the key
      */
     private record TokenKey(String id, JWSAlgorithm algorithm, JWSVerifier verifier) {
         /** Whether this key signed the token. Takes from microseconds (HS256) to milliseconds (ES256). */
@@ -67,10 +69,10 @@ final class KeySet {
     }
 
     /**
-     * The keys that may have signed a token, by what its header says: with a {@code kid} those of that name, without one all of
-     * the algorithm.
+     * Whether one of the keys signed the token. Tries the keys of the token's algorithm, and of its {@code kid} if it
+     * has one.
      *
-     * @throws RejectedToken if there are none
+     * @throws RejectedToken if there is no such key
      */
     boolean hasSigned(JWSObject token) throws RejectedToken {
         JWSHeader header = token.getHeader();
@@ -154,15 +156,15 @@ final class KeySet {
         try {
             return JWKSet.parse(text).getKeys();
         } catch (ParseException | RuntimeException e) {
-            // Not with the parser's message: it may quote what is secret.
+            // The parser's message may quote a secret, so it is left out.
             throw file.wrong("is not a JWK set", null);
         }
     }
 
     /**
-     * Adds a key if signatures can be checked with it.
+     * Adds a key if it can verify signatures.
      *
-     * @return why not, without anything secret; empty if it was added
+     * @return why it cannot, without secrets; empty if the key was added
      */
     private static String addTo(List<TokenKey> keys, JWK key) {
         JWSAlgorithm algorithm = algorithm(key);

@@ -11,17 +11,17 @@ import dev.likewise.node.http.server.Request;
 import java.util.Set;
 
 /**
- * Keeps web pages off an admin port without a token. Such a port is open to this machine only, but so is every browser on it: a
- * foreign page is told by its {@code Origin}, a name that was pointed at 127.0.0.1 after the page had loaded by {@code Host},
- * and a form by its content type.
+ * Keeps web pages away from an admin port without a token. Only this machine reaches such a port, but that includes its
+ * browsers. {@code Origin} reveals a foreign page, {@code Host} reveals DNS rebinding, and the content type reveals a
+ * form.
  */
 public final class LoopbackGate implements Gate {
-    /** Load balancers ask these by whatever name they have for the node; they tell a page nothing. */
+    /** Load balancers ask for these paths under any host name. The answers are of no use to a page. */
     private static final Set<String> HEALTH = Set.of("/healthz", "/readyz");
 
     private final boolean loopback;
 
-    /** @param loopback whether the port is bound to a loopback address; elsewhere only content types are looked at */
+    /** @param loopback whether the port listens on loopback; if not, only content types are checked */
     public LoopbackGate(boolean loopback) {
         this.loopback = loopback;
     }
@@ -36,8 +36,7 @@ public final class LoopbackGate implements Gate {
         if (loopback && origin != null && !Cors.isLoopbackOrigin(origin)) {
             throw new ProblemException(ProblemType.FOREIGN_REQUEST, "Origin: a foreign page");
         }
-        // No form can send DELETE, and before a script of another origin may, the browser asks this port, which never
-        // agrees.
+        // A form cannot send DELETE. A foreign script needs a CORS preflight for it, which this port refuses.
         if (!request.isSafe() && !request.method().name().equals("DELETE")) {
             Dispatcher.require(Media.JSON, request.header(HeaderNames.CONTENT_TYPE));
         }

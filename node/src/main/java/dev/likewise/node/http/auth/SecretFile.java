@@ -11,15 +11,14 @@ import java.util.Arrays;
 /**
  * A file with a secret or with keys.
  *
- * @param setting that names it, for messages
- * @param path where it is
- * @param expected what should be in it, for messages
+ * @param setting the setting that names the file, for messages
+ * @param expected the expected content, for messages
  */
 record SecretFile(String setting, Path path, String expected) {
     /** Larger than any set of keys. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** All that is in it, without white space at the end: editors and {@code echo} leave a line end there. Blocks. */
+    /** The content without trailing white space, because editors and {@code echo} add a line end. Blocks. */
     byte[] read() throws KeyFileException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -55,6 +54,6 @@ record SecretFile(String setting, Path path, String expected) {
         if (e instanceof NoSuchFileException) {
             return "as there is no such file";
         }
-        return e instanceof AccessDeniedException ? "as this user may not" : e.getMessage();
+        return e instanceof AccessDeniedException ? "as permission is denied" : e.getMessage();
     }
 }

@@ -14,19 +14,17 @@ import java.time.Clock;
 import java.time.Duration;
 
 /**
- * What one set of keys has found out about tokens. It lives as long as the keys do: other keys begin with an empty one, so what
- * is remembered is never older than they are. Safe for all threads.
+ * Caches the results of token checks for one set of keys. New keys get a new, empty cache. Safe for all threads.
  *
- * <p>Remembering changes nothing about who is verified: each use asks the clock again. Bad tokens are remembered for a few
- * seconds, apart from the good ones, so that whoever repeats one costs no signature check, and whoever makes up many pushes
- * nobody out.
+ * <p>Each use checks the token's validity period again. Bad tokens are cached for a few seconds, so a repeated one
+ * costs no signature check. They have their own cache, so a flood of them evicts no good token.
  */
 final class TokenCache {
     private static final long GOOD_BYTES_MAX = 32L << 20;
     private static final Duration GOOD_UNUSED_MAX = Duration.ofMinutes(10);
     private static final int BAD_MAX = 10_000;
     private static final Duration BAD_AGE_MAX = Duration.ofSeconds(10);
-    /** About what a remembered token takes besides its words. */
+    /** The approximate size of an entry without its strings. */
     private static final int ENTRY_BYTES = 320;
 
     private static final int WORD_BYTES = 80;
@@ -38,7 +36,7 @@ final class TokenCache {
 
     /**
      * @param clock for {@code exp} and {@code nbf}
-     * @param ticker for what is forgotten
+     * @param ticker for the expiry of entries
      */
     TokenCache(TokenVerifier verifier, Clock clock, Ticker ticker) {
         this.verifier = verifier;
@@ -59,9 +57,9 @@ final class TokenCache {
     }
 
     /**
-     * The caller that a token is remembered to stand for, {@code null} if nothing is remembered. Takes about a microsecond.
+     * The caller of a cached token; {@code null} if the token is not cached. Takes about a microsecond.
      *
-     * @throws RejectedToken if it is remembered to be bad, or is not good at this moment
+     * @throws RejectedToken if the token is cached as bad, or is not valid now
      */
     Caller recall(TokenDigest digest) throws RejectedToken {
         VerifiedToken verified = good.getIfPresent(digest);
@@ -76,9 +74,9 @@ final class TokenCache {
     }
 
     /**
-     * Checks a token and remembers what came of it. May take milliseconds.
+     * Verifies a token and caches the result. May take milliseconds.
      *
-     * @throws RejectedToken if it is not verified
+     * @throws RejectedToken if the token is bad, or is not valid now
      */
     Caller check(TokenDigest digest, String token) throws RejectedToken {
         try {
@@ -103,14 +101,14 @@ final class TokenCache {
         return bytes;
     }
 
-    /** How many tokens are remembered, good and bad. */
+    /** The number of cached tokens, good and bad. */
     long size() {
         good.cleanUp();
         bad.cleanUp();
         return good.estimatedSize() + bad.estimatedSize();
     }
 
-    /** The SHA-256 of a token, under which it is remembered: who reads this node's memory is not to find tokens there. */
+    /** The SHA-256 of a token. It is the cache's key, so that a memory dump reveals no cached tokens. */
     record TokenDigest(long a, long b, long c, long d) {
         private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(TokenDigest::sha256);
 

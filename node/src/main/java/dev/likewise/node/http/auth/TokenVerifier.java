@@ -20,19 +20,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a token is verified: RFC 7515, 7519 and the advice of RFC 8725. Keys come from files alone, never from what
- * the token's own header carries or points to. Immutable; safe for all threads.
+ * Verifies tokens by RFC 7515, 7519 and 8725. Nimbus parses them and checks signatures. Keys come only from files,
+ * never from a token's header. Immutable; safe for all threads.
  */
 final class TokenVerifier {
     private static final Set<JWSAlgorithm> ALGORITHMS =
             Set.of(JWSAlgorithm.HS256, JWSAlgorithm.RS256, JWSAlgorithm.ES256);
-    /** Others are signed for another purpose: log-outs, events, proofs of possession. */
+    /** Tokens of other types have another purpose: logout, events, proof of possession. */
     private static final Set<String> TYPES = Set.of("jwt", "at+jwt", "application/jwt", "application/at+jwt");
 
-    /** {@code none} is among what the parser takes for no header of a signed token. */
+    /** The parser also refuses the algorithm {@code none} as an unreadable header. */
     private static final String UNREADABLE =
             "the header of the token cannot be read, or it names none of HS256, RS256 and ES256";
-    /** Beyond this a date is meant to be in milliseconds, or is nonsense; the year 33658. */
+    /** The year 33658. A larger date is in milliseconds, or is nonsense. */
     private static final double SECONDS_MAX = 1e12;
 
     private final KeySet keys;
@@ -49,7 +49,7 @@ final class TokenVerifier {
         this.leewayMillis = settings.leewayMillis();
     }
 
-    /** What a token proves, whenever that is. Takes from microseconds to tens of milliseconds. */
+    /** Checks everything except the current time. Takes from microseconds to tens of milliseconds. */
     VerifiedToken verify(String token) throws RejectedToken {
         if (!isCanonical(token)) {
             throw RejectedToken.of("the token is not three parts of base64url");
@@ -62,7 +62,10 @@ final class TokenVerifier {
         return checkClaims(payload(parsed));
     }
 
-    /** Whether the token is three parts of base64url (RFC 7515, 7.1). Nimbus decodes leniently, but a token must have only one spelling. */
+    /**
+     * Whether the token is three parts of base64url (RFC 7515, 7.1). Nimbus decodes leniently, but a token must have
+     * only one spelling.
+     */
     private static boolean isCanonical(String token) {
         String[] parts = token.split("\\.", 4);
         return parts.length == 3 && Arrays.stream(parts).allMatch(TokenVerifier::isCanonicalPart);
@@ -83,7 +86,7 @@ final class TokenVerifier {
         try {
             return JWSObject.parse(token);
         } catch (ParseException | RuntimeException | StackOverflowError e) {
-            // Whatever a hostile header makes of the parser, it is a header that cannot be read.
+            // A hostile header can make the parser fail in any way.
             throw RejectedToken.of(UNREADABLE);
         }
     }
@@ -108,15 +111,14 @@ final class TokenVerifier {
                 return claims;
             }
         } catch (RuntimeException | StackOverflowError e) {
-            // falls through: it is no object that can be read
+            // Refused below, like any other payload that is no object.
         }
         throw RejectedToken.of("the token is not a JSON object");
     }
 
     /**
-     * What they prove.
-     *
-     * @param claims as JSON has them
+     * Checks the claims (RFC 7519, 4.1). This does not use the claims verifier of Nimbus: each fault needs its own
+     * metric label and a fixed message, and a claim of the wrong type must be refused.
      */
     private VerifiedToken checkClaims(Map<String, Object> claims) throws RejectedToken {
         if (issuer.isPresent() && !issuer.get().equals(claims.get("iss"))) {
@@ -152,7 +154,7 @@ final class TokenVerifier {
         }
     }
 
-    /** One text with spaces, as RFC 8693 has it, or an array of texts, as some identity servers write it. */
+    /** Reads a string with spaces (RFC 8693), or an array of strings, as some identity servers write it. */
     private static Set<String> scopes(Object claim) throws RejectedToken {
         Set<String> scopes = new HashSet<>();
         for (Object words : claim instanceof List<?> several ? several : claim == null ? List.of() : List.of(claim)) {
@@ -174,17 +176,16 @@ final class TokenVerifier {
     }
 
     /**
-     * What a token proves, and when.
+     * A token whose signature and claims are right.
      *
-     * @param caller whom it stands for, and until when
-     * @param fromMillis the first moment at which it is good, leeway included
+     * @param caller includes the end of the validity period
+     * @param fromMillis the start of the validity period, leeway included
      */
     record VerifiedToken(Caller caller, long fromMillis) {
         /**
-         * The caller.
+         * The caller at this time of day.
          *
-         * @param nowMillis the time of day
-         * @throws RejectedToken if the token is not good at this moment
+         * @throws RejectedToken if the token is not valid then
          */
         Caller at(long nowMillis) throws RejectedToken {
             if (caller.isOver(nowMillis)) {
@@ -197,10 +198,7 @@ final class TokenVerifier {
         }
     }
 
-    /**
-     * A token that is not verified. Without a stack trace: hostile clients must not be able to make it expensive, and it is
-     * remembered.
-     */
+    /** A token is refused. It has no stack trace, because it is cached and must stay cheap under attack. */
     static final class RejectedToken extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -213,37 +211,36 @@ final class TokenVerifier {
             this.permanent = permanent;
         }
 
-        /** As {@link #of(TokenFault, String)}, of one that is malformed. */
+        /** A malformed token. */
         static RejectedToken of(String reason) {
             return of(TokenFault.MALFORMED, reason);
         }
 
         /**
-         * One that these keys never believe.
+         * A token that the current keys never accept.
          *
-         * @param fault what it is counted as
-         * @param reason a fixed text, printable ASCII without quotes: it goes into a header
+         * @param reason a fixed text for a header: printable ASCII without quotes
          */
         static RejectedToken of(TokenFault fault, String reason) {
             return new RejectedToken(fault, reason, true);
         }
 
-        /** One that may be verified later, with the same keys. */
+        /** A token that the current keys may accept later. */
         static RejectedToken temporary(TokenFault fault, String reason) {
             return new RejectedToken(fault, reason, false);
         }
 
-        /** What it is counted as; {@code null} if that is no fault of the token. */
+        /** The label in metrics; {@code null} if the token is not at fault. */
         TokenFault fault() {
             return fault;
         }
 
-        /** Whether these keys never believe it. */
+        /** Whether the current keys never accept the token. */
         boolean isPermanent() {
             return permanent;
         }
 
-        /** Whether this node may believe the same token later: the key that signed it may be on its way. */
+        /** Whether this node may accept the token later. For example, its key may not have arrived yet. */
         boolean isWorthAnotherTry() {
             return !permanent || fault == TokenFault.KEY || fault == TokenFault.SIGNATURE;
         }

@@ -1,5 +1,5 @@
 /**
- * Who makes a request, and what they may do. Knows of requests and problems, not of likes; the routes ask {@link
- * dev.likewise.node.http.auth.Users}.
+ * Identifies callers and checks their rights. Routes ask {@link dev.likewise.node.http.auth.Credentials}. This package
+ * knows requests and problems, but not likes.
  */
 package dev.likewise.node.http.auth;

@@ -16,21 +16,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Cursors as clients carry them: a {@link Cursor} over what was seen of the log, and then eight bytes for each retired replica
- * that was told of. Its check is of cluster and replica, so a cursor of another feed is found out, and the table of members
- * says whose it is. Safe for all threads.
+ * Encodes and decodes the cursors of the feed. The text is a {@link Cursor} over the log position, plus eight bytes for
+ * each reported retirement. Its MAC covers cluster and replica, so a cursor of another feed is detected, and the member
+ * table reveals its owner. Safe for all threads.
  */
 final class EventCursors {
-    /** What a client says of where to begin, besides a cursor. */
+    /** The query parameter that says where to begin. */
     static final String AFTER = "after";
 
     /** Before the first event that this replica ever had. */
     private static final String START = "0";
 
-    /** Behind all that there is now. */
+    /** After the newest event. */
     private static final String END = "end";
 
-    /** The header that says where to go on. */
+    /** The response header with the next cursor. */
     static final String HEADER = "Likewise-Cursor";
 
     private final EventLog log;
@@ -62,10 +62,10 @@ final class EventCursors {
     }
 
     /**
-     * Where a client wants to begin; blocks.
+     * Decodes the position where a client wants to begin. Blocks.
      *
      * @param text {@code null} or empty for the oldest event that is kept
-     * @throws ProblemException 400 for what is no cursor of this feed, 410 for one of a feed that has ended
+     * @throws ProblemException 400 if the text is no cursor of this feed, 410 if its feed has ended
      */
     EventCursor read(String text) {
         if (text == null || text.isEmpty()) {
@@ -102,7 +102,7 @@ final class EventCursors {
         }
     }
 
-    /** What is wrong with a cursor that is not of this replica. */
+    /** The problem for a cursor that this replica did not make. */
     private ProblemException ofAnother(String text) {
         Optional<ReplicaId> owner = view.members().asMap().keySet().stream()
                 .filter(replica -> cursors.open(list(replica), text).isPresent())
@@ -126,9 +126,9 @@ final class EventCursors {
     }
 
     /**
-     * What comes next is not kept any more.
+     * The 410 for events that are no longer kept.
      *
-     * @param next where what is kept begins, as far as it was not seen
+     * @param next the position before the oldest kept event that the client has not seen
      */
     ProblemException gone(String why, EventCursor next) {
         String oldest = text(next);
@@ -147,26 +147,26 @@ final class EventCursors {
     /**
      * What a consumer has seen.
      *
-     * @param log of the log
-     * @param told of which retired replicas it was told, as hashes: that a replica is retired stands in the table of members and
-     *     in no log, and the table does not say since when
+     * @param log the position in the log
+     * @param told hashes of the retired replicas that were reported. A retirement has no position: it is in the member
+     *     table, not in a log.
      */
     record EventCursor(FeedPosition log, SortedSet<Long> told) {
         EventCursor {
             told = Collections.unmodifiableSortedSet(told);
         }
 
-        /** At a place in the log, told of nobody. */
+        /** A cursor without reported retirements. */
         static EventCursor at(FeedPosition log) {
             return new EventCursor(log, Collections.emptySortedSet());
         }
 
-        /** At another place in the log. */
+        /** This cursor at another position. */
         EventCursor with(FeedPosition other) {
             return new EventCursor(other, told);
         }
 
-        /** Told of these, too. */
+        /** This cursor after these retirements were reported. */
         EventCursor telling(Collection<ReplicaId> retired) {
             SortedSet<Long> more = new TreeSet<>(told);
             retired.forEach(replica -> more.add(hash(replica)));

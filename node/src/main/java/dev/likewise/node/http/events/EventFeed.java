@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The feed, a page at a time. Safe for all threads; blocks, but for {@link #hasNewAfter}. */
+/** Reads pages of the feed and writes their events as JSON. Safe for all threads. */
 final class EventFeed {
     private static final String REPLICA_RETIRED = "replica_retired";
 
@@ -50,22 +50,22 @@ final class EventFeed {
         this.reader = reader;
     }
 
-    /** Whether there may be something to be told to whoever is here; a guess from memory. */
+    /** Whether there may be events after a cursor. Never blocks. */
     boolean hasNewAfter(EventCursor cursor) {
         return cursor.log().isBefore(log.end()) || isUntold(cursor);
     }
 
-    /** This one is never told of itself: it starts over instead. */
+    /** Whether a retirement is unreported. A replica never reports its own: it starts over. */
     private boolean isUntold(EventCursor cursor) {
         return view.members().retired().stream()
                 .anyMatch(retired -> !retired.equals(view.self()) && !cursor.isTold(retired));
     }
 
     /**
-     * What comes behind a cursor.
+     * The events after a cursor. Blocks.
      *
-     * @param limit how many events at most, at least 1
-     * @throws ProblemException 410 if the first of them are not kept any more
+     * @param limit the most events, at least 1
+     * @throws ProblemException 410 if the first of them are no longer kept
      */
     EventPage page(EventCursor after, int limit) {
         FeedPage page = read(after, limit);
@@ -77,7 +77,7 @@ final class EventFeed {
             lines.add(line(cursor, entry.event(), authors.computeIfAbsent(post, reader::author)));
         }
         EventCursor next = after.with(page.next());
-        // Whoever is told of a retirement reads counts again, so it comes behind all that is in them already.
+        // A consumer reads its counts again after a retirement. So retirements follow all events in those counts.
         return page.more() || !isUntold(next)
                 ? new EventPage(lines, next, page.more())
                 : withRetired(lines, next, limit);
@@ -107,7 +107,7 @@ final class EventFeed {
         return new EventPage(lines, at, false);
     }
 
-    /** A move of this replica's credit. */
+    /** The event for a change of this replica's credit. */
     private EventLine line(String cursor, FeedEvent event, Optional<String> author) {
         String type = event.type().name().toLowerCase(Locale.ROOT);
         FeedEvent.Place place = event.place();
@@ -122,7 +122,7 @@ final class EventFeed {
         return new EventLine(cursor, type, end(json.raw(REGION), view.self()));
     }
 
-    /** That a replica's part moves without events from now on. */
+    /** The event for a retirement. That replica's column changes without events from now on. */
     private EventLine retiredLine(String cursor, ReplicaId retired) {
         JsonBytes json = begin(cursor, view.self() + ":" + retired, REPLICA_RETIRED);
         return new EventLine(cursor, REPLICA_RETIRED, end(json.raw(NOTHING_MOVED), retired));
@@ -141,11 +141,10 @@ final class EventFeed {
     }
 
     /**
-     * Some consecutive events.
+     * Consecutive events, in order.
      *
-     * @param lines in order
-     * @param next where to go on
-     * @param more whether there is more now; there may be although no line came
+     * @param next the cursor for the next page
+     * @param more whether more of the log follows now; possible even if this page is empty
      */
     record EventPage(List<EventLine> lines, EventCursor next, boolean more) {
         EventPage {
@@ -156,9 +155,7 @@ final class EventFeed {
     /**
      * One event as consumers get it.
      *
-     * @param cursor where to go on for whoever has seen it
-     * @param type its name
-     * @param json the whole event
+     * @param cursor the position after this event
      */
     record EventLine(String cursor, String type, JsonBytes json) {
         private static final byte[] ID = JsonBytes.ascii("id: ");

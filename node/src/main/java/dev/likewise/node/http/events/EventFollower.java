@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client that follows the events. It is given a page, and the next one only when it has taken that: one that does not read
- * costs a page of memory and a cursor, and goes on where it was. On the event loop; pages are read on the threads of the pool.
+ * One client that follows the events. It gets the next page only after it has taken the last one. So a client that
+ * stops reading costs one page of memory, and misses nothing. Runs on the event loop; read threads read the pages.
  */
 final class EventFollower implements StreamedBody {
     private static final Logger LOG = LoggerFactory.getLogger(EventFollower.class);
@@ -28,11 +28,11 @@ final class EventFollower implements StreamedBody {
     private final EventCursors cursors;
     private final ReadPool pool;
     private final BooleanSupplier expired;
-    /** {@code null} once it is on its way. */
+    /** {@code null} after it was sent. */
     private EventPage first;
 
     private EventCursor cursor;
-    /** Something is known to be cursor the cursor. */
+    /** The last page said that more follows. */
     private boolean more;
 
     private BodyStream out;
@@ -40,8 +40,8 @@ final class EventFollower implements StreamedBody {
     private boolean ended;
 
     /**
-     * @param expired whether the caller is not known any more
-     * @param first what was read before the answer began
+     * @param expired whether the caller's token has expired
+     * @param first the page that was read before the response began
      */
     EventFollower(
             EventHub hub,
@@ -80,11 +80,11 @@ final class EventFollower implements StreamedBody {
         return out.loop();
     }
 
-    /** Reads on, if there is something to read and room for it. */
+    /** Reads the next page if there is one and the client can take it. */
     void poll() {
         if (!reading && !ended && out.isWritable() && (more || feed.hasNewAfter(cursor))) {
             EventCursor after = cursor;
-            // Where there is no room in the pool, the next poll tries again.
+            // If the pool is full, the next poll tries again.
             reading = pool.offer(() -> read(after));
         }
     }
@@ -94,7 +94,7 @@ final class EventFollower implements StreamedBody {
             EventPage read = feed.page(after, PAGE_EVENTS);
             loop().execute(() -> arrived(read));
         } catch (ProblemException e) {
-            // It is told why when it comes back with its cursor.
+            // The client gets the problem when it reconnects with its cursor.
             loop().execute(() -> out.end());
         } catch (RuntimeException e) {
             LOG.debug("Events could not be read; the next poll tries again", e);
@@ -107,7 +107,7 @@ final class EventFollower implements StreamedBody {
         poll();
     }
 
-    /** Shows that the connection lives, and how far the log was looked through: events may be few and far between. */
+    /** Sends a heartbeat with the current cursor. The cursor may advance for a long time without an event. */
     void beat() {
         if (expired.getAsBoolean()) {
             out.end();

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Who follows the events. Ten times a second all are asked on their event loops to poll whether the log is longer, which
- * compares a number a shard: so taps need not know of followers, and what following costs does not depend on taps.
+ * The clients that follow the events. Ten times a second each follower checks on its event loop whether the log has
+ * grown, which compares one number for each shard. So followers add no work to a tap.
  */
 public final class EventHub implements AutoCloseable {
     private static final long POLL_MILLIS = 100;
@@ -28,12 +28,12 @@ public final class EventHub implements AutoCloseable {
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-events"));
 
-    /** A hub that does not tick yet. */
+    /** Call {@link #start} next. */
     public EventHub(int followersMax) {
         this.followersMax = followersMax;
     }
 
-    /** Begins to tick. */
+    /** Starts the polls and heartbeats. */
     public void start() {
         ticker.scheduleWithFixedDelay(
                 () -> loops.values().forEach(at -> at.polls.forAll()), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -41,7 +41,7 @@ public final class EventHub implements AutoCloseable {
                 () -> loops.values().forEach(at -> at.beats.forAll()), BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Those on one event loop. */
+    /** The followers on one event loop. */
     private static final class Followers {
         private final LoopMembers<EventFollower> here;
         private final LoopMembers<EventFollower>.Round polls;
@@ -54,11 +54,7 @@ public final class EventHub implements AutoCloseable {
         }
     }
 
-    /**
-     * Asked before a follower is taken.
-     *
-     * @throws ProblemException 503 if there are too many
-     */
+    /** @throws ProblemException 503 if there is no room for another follower */
     void requireRoom() {
         if (following.get() >= followersMax) {
             throw new ProblemException(ProblemType.OVERLOADED, "too many clients follow the events")
@@ -67,24 +63,23 @@ public final class EventHub implements AutoCloseable {
         }
     }
 
-    /** Has a follower poll and beat until {@link #leave}. On its loop. */
+    /** Adds a follower. Call on its event loop. */
     void enter(EventFollower follower) {
         following.incrementAndGet();
         loops.computeIfAbsent(follower.loop(), Followers::new).here.enter(follower);
     }
 
-    /** Ends what {@link #enter} began. On the loop. */
+    /** Removes a follower. Call on its event loop. */
     void leave(EventFollower follower) {
         following.decrementAndGet();
         loops.get(follower.loop()).here.leave(follower);
     }
 
-    /** How many follow now. */
+    /** The number of followers. */
     public int following() {
         return following.get();
     }
 
-    /** Ends the ticking. */
     @Override
     public void close() {
         ticker.shutdownNow();

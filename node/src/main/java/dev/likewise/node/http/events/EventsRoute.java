@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * {@code GET /v1/events}: a page of the feed, or the feed from there on. Whoever has the scope sees all of it, hidden counts
- * too: it is for the systems behind, not for users.
+ * {@code GET /v1/events}: a page of the feed, or a stream. The feed is for back ends, so a caller with the scope also
+ * sees the events of hidden counts.
  */
 public final class EventsRoute implements Route {
     private static final String SCOPE = "events:read";
@@ -33,7 +33,7 @@ public final class EventsRoute implements Route {
             "Content-Type", "text/event-stream",
             "Cache-Control", "no-store, no-transform",
             "Vary", "Accept, Authorization",
-            // nginx would keep events until there are enough of them.
+            // Without this header, nginx buffers the events.
             "X-Accel-Buffering", "no");
 
     private final EventHub hub;
@@ -66,8 +66,7 @@ public final class EventsRoute implements Route {
         services.credentials().requireScope(request, SCOPE);
         if (wantsStream(request)) {
             hub.requireRoom();
-            // A browser that connects again asks for the address that it was given, and says in the header where it
-            // was.
+            // A browser reconnects to the original URL, and sends its position in the header.
             String from = last == null || last.isEmpty() ? after : last;
             services.respondFromDisk(responder, () -> stream(request, first(from, limit)));
         } else {
@@ -86,7 +85,7 @@ public final class EventsRoute implements Route {
             return feed.page(cursor, limit);
         } catch (ProblemException e) {
             if (after == null || after.isEmpty()) {
-                // What was the oldest a moment ago was trimmed since.
+                // The oldest event was trimmed a moment ago.
                 return feed.page(cursors.oldest(), limit);
             }
             throw e;

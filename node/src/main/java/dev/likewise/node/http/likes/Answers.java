@@ -16,34 +16,36 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 
-/** Headers and JSON members that answers share. The JSON is written directly, because these answers are the hot ones. */
+/**
+ * Headers and JSON members that answers share. The JSON is written directly, because these answers are the hot ones.
+ */
 public final class Answers {
-    /** The name of the session's header, in and out. */
+    /** The header that carries the session in requests and responses. */
     static final String SESSION = "Likewise-Session";
 
     private static final String[] VARY = {"Vary", "Authorization, X-User-Id, Likewise-Session, Accept-Encoding"};
     private static final HeaderBlock JSON = HeaderBlock.of("Content-Type", "application/json");
 
-    /** Of an answer to a tap. */
+    /** The answer to a tap. */
     static final HeaderBlock TAP = JSON.and("Cache-Control", "private, no-store");
 
-    /** Of a read for a user. */
+    /** A user's read. */
     static final HeaderBlock PRIVATE = TAP.and(VARY);
 
-    /** Of a read for nobody in particular that has not changed since. */
+    /** The 304 for an anonymous read. */
     static final HeaderBlock UNCHANGED = HeaderBlock.of(
                     "Cache-Control", "public, max-age=1, s-maxage=1, stale-while-revalidate=2, stale-if-error=60")
             .and(VARY);
 
-    /** Of a read for nobody in particular: good for a second, so that a cache in front takes the load of a hot post. */
+    /** An anonymous read. A cache may keep it for a second, and so takes the load of a hot post. */
     static final HeaderBlock PUBLIC = UNCHANGED.and("Content-Type", "application/json");
 
-    /** Of a read that says who counted what. */
+    /** A read of columns or registers. */
     static final HeaderBlock NO_STORE = JSON.and("Cache-Control", "no-store");
 
     private static final HeaderBlock UNSURE = NO_STORE.and(VARY);
 
-    /** Of what changes rarely. */
+    /** Data that changes rarely. */
     static final HeaderBlock HALF_A_MINUTE = JSON.and("Cache-Control", "public, max-age=30");
 
     private static final byte[] COUNT = JsonBytes.ascii("\"count\":");
@@ -70,7 +72,7 @@ public final class Answers {
 
     private Answers() {}
 
-    /** Of a read for nobody in particular: {@link #PUBLIC}, unless this node cannot know yet what there is to be read. */
+    /** {@link #PUBLIC}, unless this node does not know yet how old its data is. */
     static HeaderBlock anonymous(Freshness freshness) {
         return freshness.asOf().equals(Instant.EPOCH) ? UNSURE : PUBLIC;
     }
@@ -116,7 +118,7 @@ public final class Answers {
         return json.raw(LIKED).bool(liked);
     }
 
-    /** {@code ,"liked":…}, and {@code ,"by_session":true} where counts for all do not have the user's tap yet. */
+    /** {@code ,"liked":…}, and {@code ,"by_session":true} if the user's tap has not arrived at this node yet. */
     static JsonBytes liked(JsonBytes json, SessionOverlay like) {
         liked(json, like.liked());
         return like.bySession() ? json.raw(BY_SESSION) : json;
@@ -154,14 +156,14 @@ public final class Answers {
         return rfc3339(Instant.ofEpochMilli(time.millis()));
     }
 
-    /** Whether the form leaves digits out. */
+    /** Whether the display form leaves digits out. */
     public static boolean isApproximate(long count) {
         return count >= APPROXIMATE_FROM;
     }
 
     /**
-     * The display form of a count of at least 0: all digits up to 9,999, then three significant digits. It cuts and never
-     * rounds, so that 999,999 does not look like a million.
+     * The display form of a count of at least 0: all digits up to 9,999, then three significant digits. It cuts and
+     * never rounds, so that 999,999 does not look like a million.
      */
     public static String display(long count) {
         if (count < 1_000) {
@@ -196,7 +198,7 @@ public final class Answers {
         return whole + "." + (decimals == 2 && fraction < 10 ? "0" : "") + fraction;
     }
 
-    /** More than the last suffix can say: three digits and zeros. */
+    /** A number beyond the last suffix: three digits, then zeros. */
     private static String thousands(long whole) {
         long scale = 1;
         while (whole / scale >= 1_000) {

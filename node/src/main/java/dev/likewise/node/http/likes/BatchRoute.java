@@ -2,11 +2,11 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code POST /v1/likes:batch}: taps of many users, one on each line, for back ends. A busy node refuses a batch before it reads the
- * body, so that single taps keep their room.
+ * {@code POST /v1/likes:batch}: taps of many users, one on each line, for back ends. A busy node refuses a batch before
+ * it reads the body, so that single taps keep their room.
  */
 final class BatchRoute implements Route {
     private static final String SCOPE = "likes:batch";
@@ -89,9 +89,9 @@ final class BatchRoute implements Route {
     }
 
     /**
-     * One batch, from its lines to its answer. A read thread reads the lines and looks for their receipts. Then the batch submits its
-     * taps on the responder's executor, in the order of the lines and at most {@link #WINDOW} at once, so that single taps find room in
-     * the mailboxes between them.
+     * One batch, from its lines to its answer. A read thread reads the lines and looks for their receipts. Then the
+     * batch submits its taps on the responder's executor, in the order of the lines and at most {@link #WINDOW} at
+     * once, so that single taps find room in the mailboxes between them.
      */
     private final class Batch {
         /** The most taps of a batch that wait for their answer. */
@@ -125,7 +125,7 @@ final class BatchRoute implements Route {
         private int changed;
         private Stamp highest = Stamp.NEVER;
 
-        /** Two lines are the same tap if both are equal. */
+        /** Two lines with equal values here are the same tap. */
         private record ClaimedKey(String user, ReceiptKey key, long fingerprint) {}
 
         Batch(Responder responder) {
@@ -210,10 +210,7 @@ final class BatchRoute implements Route {
             }
             Optional<Runnable> claim = services.taps().claimNow(tap);
             if (claim.isEmpty()) {
-                reject(
-                        line,
-                        Outcome.REFUSED,
-                        "key: a tap under it is not answered yet, or it is given with another tap here");
+                reject(line, Outcome.REFUSED, "key: in use by a tap that is not answered yet, or by another line");
                 return false;
             }
             claims.add(claim.get());
@@ -224,7 +221,7 @@ final class BatchRoute implements Route {
             if (receipt.get().fingerprint() == tap.fingerprint()) {
                 taken(line, Outcome.REPLAYED, receipt.get().outcome());
             } else {
-                reject(line, Outcome.REFUSED, "key: given before, with another tap");
+                reject(line, Outcome.REFUSED, "key: already used for another tap");
             }
             return false;
         }
@@ -263,7 +260,7 @@ final class BatchRoute implements Route {
             }
         }
 
-        /** One line that a writer has. */
+        /** A line that waits for its commit. */
         private final class Pending extends PendingTap {
             private final Line line;
 

@@ -24,8 +24,8 @@ import java.util.Set;
 /**
  * Counts of posts, and whether the user likes them.
  *
- * <p>Each route reads the user's like first, then the columns. A tap of the user that arrives in between counts twice in
- * this one answer. In the other order the user would miss their own tap.
+ * <p>Each route reads the user's like first, then the columns. A tap of the user that arrives in between counts twice
+ * in this one answer. In the other order the user would miss their own tap.
  */
 final class CountRoutes {
     private static final byte[] POST = JsonBytes.ascii("{\"post\":");

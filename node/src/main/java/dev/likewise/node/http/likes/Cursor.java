@@ -16,12 +16,12 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Where a list goes on, as clients carry it: base64url of a format byte, the position, and the first eight bytes of an
- * HMAC-SHA256 over the list's name and both. It names a place in an order, not a moment: what comes and goes in between
- * neither repeats nor hides anything else, and every node of the cluster takes it. Safe for all threads.
+ * Encodes a position in a list for clients: base64url of a format byte, the position, and eight bytes of an HMAC-SHA256
+ * over both and the list's name. A position is a place in the sort order, so changes between two pages neither repeat
+ * nor hide other rows. Every node of the cluster accepts the cursor. Safe for all threads.
  *
- * <p>The key is made of the cluster's name, so that regions need to share no secret. It finds damage, and cursors of another
- * list, cluster or user; somebody who forges one gets no further than by reading the list.
+ * <p>The key comes from the cluster's name, so regions share no secret. The MAC detects damage, and cursors of another
+ * list, cluster or user. A forged cursor shows no more than reading the list does.
  */
 public final class Cursor {
     /** The most rows on a page. */
@@ -44,7 +44,7 @@ public final class Cursor {
     /**
      * The text for a position.
      *
-     * @param list which list of whom it is, so that it is good for no other
+     * @param list names the list and its owner; the cursor is valid for no other list
      */
     public String encode(String list, byte[] position) {
         byte[] bytes = ByteBuffer.allocate(1 + position.length + MAC_BYTES)
@@ -56,10 +56,10 @@ public final class Cursor {
     }
 
     /**
-     * The position that a request goes on from; empty if it begins.
+     * The position in a request's cursor; empty for the first page.
      *
-     * @param reading what a position of this list says; it throws what it likes of one that says nothing
-     * @throws ProblemException 400 if its cursor is none of this list
+     * @param reading decodes a position; may throw IllegalArgumentException or BufferUnderflowException
+     * @throws ProblemException 400 if the cursor does not belong to this list
      */
     <T> Optional<T> of(Request request, String list, Function<ByteBuffer, T> reading) {
         String text = request.query().text(PARAMETER);
@@ -74,7 +74,7 @@ public final class Cursor {
         }
     }
 
-    /** An id that a position ends with. */
+    /** Reads the id at the end of a position. */
     static String id(ByteBuffer position) {
         return Ids.check(PARAMETER, StandardCharsets.UTF_8.decode(position).toString());
     }
@@ -86,7 +86,7 @@ public final class Cursor {
         return open(list, text).orElseThrow(Cursor::unknown);
     }
 
-    /** The position in a text that {@link #encode} made; empty if it is none of this list. */
+    /** The position in a text from {@link #encode}; empty if the text does not belong to this list. */
     public Optional<byte[]> open(String list, String text) {
         byte[] bytes;
         try {
@@ -107,7 +107,7 @@ public final class Cursor {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             mac.update(list.getBytes(StandardCharsets.UTF_8));
-            // No text has this byte, so list and position cannot be cut elsewhere.
+            // UTF-8 never contains this byte, so it separates the name from the position.
             mac.update((byte) -1);
             mac.update(FORMAT);
             return Arrays.copyOf(mac.doFinal(position), MAC_BYTES);

@@ -193,7 +193,7 @@ final class InspectRoutes {
         return byRegion;
     }
 
-    /** The region's members that counts wait for though nothing was ever heard of them, as after the loss of a disk. */
+    /** The region's members that this node never heard from, as after a lost disk. Counts still wait for them. */
     private List<String> unheard(String region) {
         return view.members().active().stream()
                 .filter(member -> member.region().equals(region) && !member.equals(view.self()))

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A lock for each key that blocks no thread: work waits in a queue until the key is free, in the order of the calls. Safe for all
- * threads.
+ * A lock for each key that blocks no thread: work waits in a queue until the key is free, in the order of the calls.
+ * Safe for all threads.
  *
  * @param <K> what is locked
  */
@@ -21,8 +21,8 @@ public final class KeyedLock<K> {
     /**
      * Does some work as soon as the key is free.
      *
-     * @param work gets a callback that releases the key, to be run once. It runs on this thread if the key is free, else on the
-     *     thread that releases the key. It must not throw.
+     * @param work gets a callback that releases the key, to be run once. It runs on this thread if the key is free,
+     *     else on the thread that releases the key. It must not throw.
      */
     public void acquire(K key, Consumer<Runnable> work) {
         boolean[] free = new boolean[1];

@@ -199,8 +199,8 @@ public final class LikeReader {
     }
 
     /**
-     * Whether a viewer must not see a post's count. Call this after {@link #columns}: a count that is shown is then from
-     * before the moment when it was hidden.
+     * Whether a viewer must not see a post's count. Call this after {@link #columns}: a count that is shown is then
+     * from before the moment when it was hidden.
      *
      * @param viewer {@code null} for an anonymous read
      */
@@ -231,12 +231,12 @@ public final class LikeReader {
         return viewer != null && author(post).equals(Optional.of(viewer));
     }
 
-    /** The register that says that a post's count is hidden by its author. */
+    /** The register that is present if a post's author hides its count. It replicates like a like. */
     static RegisterKey hideCountKey(String post) {
         return new RegisterKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
     }
 
-    /** The register that says that a user wants to see no counts. */
+    /** The register that is present if a user wants to see no counts. */
     static RegisterKey hideAllCountsKey(String user) {
         return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
     }

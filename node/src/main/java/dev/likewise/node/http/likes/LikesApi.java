@@ -60,7 +60,10 @@ public final class LikesApi {
         responder.respond(Response.empty(Status.NO_CONTENT, NO_STORE));
     }
 
-    /** Makes a route answer 503 while the node joins. A node that lacks its cluster's data, or is empty and has met no peer, would show counts that begin at 0. */
+    /**
+     * Makes a route answer 503 while the node joins. A node that lacks its cluster's data, or is empty and has met no
+     * peer, would show counts that begin at 0.
+     */
     public static RouteSpec onceJoined(NodeView view, RouteSpec spec) {
         return new RouteSpec(
                 spec.method(), spec.template(), spec.media(), spec.body(), new OnceJoined(view, spec.route()));

@@ -70,7 +70,10 @@ final class ListRoutes {
         }));
     }
 
-    /** {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out posts that the session has unliked. It cannot add posts that only the session has liked, because a session holds only hashes of ids. */
+    /**
+     * {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out posts that the session has unliked.
+     * It cannot add posts that only the session has liked, because a session holds only hashes of ids.
+     */
     void myLikes(Request request, Responder responder) {
         if (request.query().text("post") != null) {
             throw ProblemException.field(
@@ -97,7 +100,9 @@ final class ListRoutes {
         });
     }
 
-    /** The row says since when the post is liked; which of the taps wins is in the register, which is read for few. */
+    /**
+     * Whether the session has a newer unlike. Only the register has the stamp that decides; few rows need that read.
+     */
     private boolean isTakenBack(Session session, MemberRow row) {
         Session.Tap tap = session.tapOn(row.subject().id());
         return tap != null

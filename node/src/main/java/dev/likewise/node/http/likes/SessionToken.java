@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The text form of a {@link Session}: base64url of a format byte, the user's hash, 16 bytes for each tap (the post's hash, then time
- * and liked in one number), and the CRC-32C of all these bytes. At most 360 characters.
+ * The text form of a {@link Session}: base64url of a format byte, the user's hash, 16 bytes for each tap (the post's
+ * hash, then time and liked in one number), and the CRC-32C of all these bytes. At most 360 characters.
  *
- * <p>The checksum finds damage, not fraud: a forged token deceives only the user who forged it. The token of another user counts as
- * an empty session.
+ * <p>The checksum finds damage, not fraud: a forged token deceives only the user who forged it. The token of another
+ * user counts as an empty session.
  */
 public final class SessionToken {
     private static final byte FORMAT = 1;

@@ -3,9 +3,9 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
@@ -24,8 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * {@code /v1/posts/{post}/settings}: who has written a post, and whether its count is hidden. {@code /v1/me/settings}: whether
- * the user wants to see counts at all. A PUT says all of it, and the last one wins in every region.
+ * {@code /v1/posts/{post}/settings}: a post's author, and whether its count is hidden. {@code /v1/me/settings}: whether
+ * the user wants to see counts. A PUT replaces all values. Settings are registers that take the same way as taps, so
+ * the last PUT wins in every region.
  */
 final class SettingsRoutes {
     private static final String WRITE_SCOPE = "posts:write";
@@ -55,7 +56,7 @@ final class SettingsRoutes {
         Optional<String> author = body.idOrNull(AUTHOR);
         body.require(HIDE_COUNT);
         boolean hide = body.flag(HIDE_COUNT, false);
-        // Two at once would each take back the other's author.
+        // Without the lock, two requests could each remove the other's author.
         locks.acquire(post, release -> {
             Responder releasing = new Releasing(responder, release, new AtomicBoolean());
             Runnable change = () -> write(
@@ -117,7 +118,10 @@ final class SettingsRoutes {
         return TapRequest.plain(key, present, new Age(0, request.readAfter(), System.nanoTime()));
     }
 
-    /** Writes registers one after the other, and responds when all are durable. If one write fails, the earlier ones stay. The client repairs that by sending the request again. */
+    /**
+     * Writes registers one after the other, and responds when all are durable. If one write fails, the earlier ones
+     * stay. The client repairs that by sending the request again.
+     */
     private void write(Iterator<TapRequest> changes, Responder responder, Response done) {
         if (!changes.hasNext()) {
             responder.respond(done);

@@ -30,9 +30,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Likes and unlikes as requests: {@code POST} and {@code DELETE /v1/posts/{post}/likes}, and {@code PUT} and {@code DELETE
- * /v1/me/likes/{post}}. The post may also stand in the query, {@code /v1/me/likes?post=…}, because some proxies decode paths and
- * so break an id with a slash.
+ * Likes and unlikes as requests: {@code POST} and {@code DELETE /v1/posts/{post}/likes}, and {@code PUT} and
+ * {@code DELETE /v1/me/likes/{post}}. The post may also stand in the query, {@code /v1/me/likes?post=…}, because some
+ * proxies decode paths and so break an id with a slash.
  */
 final class TapRoute implements Route {
     private static final String POST = "post";
@@ -45,7 +45,7 @@ final class TapRoute implements Route {
     private static final String TIME_HEADER = "Likewise-Tap-Time";
     private static final int DIGITS_MAX = 15;
 
-    /** Enough for all but the ids. */
+    /** The size of an answer without its ids. */
     private static final int USUAL_BYTES = 224;
 
     /** Some clients send these headers with a POST and mean a DELETE. Nodes do not obey them. */
@@ -123,8 +123,8 @@ final class TapRoute implements Route {
     }
 
     /**
-     * Method, path and headers say all of a tap. A client that sends more expects it to count, and might get the opposite: a POST is
-     * a like, even with {@code {"action":"unlike"}} in its body.
+     * Method, path and headers describe a tap completely. Anything more is refused, because the client might get the
+     * opposite of what it meant: a POST is a like, even with {@code {"action":"unlike"}} in its body.
      */
     private void requireNothingElse(Request request) {
         String is =
@@ -185,7 +185,9 @@ final class TapRoute implements Route {
         return text == null ? Optional.empty() : Optional.of(TapService.receiptKey(KEY_HEADER, unquoted(text.trim())));
     }
 
-    /** The key may be a string by RFC 8941, section 3.3.3: in quotes, with a backslash before quotes and backslashes. */
+    /**
+     * The key may be a string by RFC 8941, section 3.3.3: in quotes, with a backslash before quotes and backslashes.
+     */
     private static String unquoted(String text) {
         if (!text.startsWith("\"")) {
             return text;
@@ -200,6 +202,6 @@ final class TapRoute implements Route {
             }
             inside.append(c == '\\' && i + 1 < text.length() ? text.charAt(++i) : c);
         }
-        throw ProblemException.field(KEY_HEADER, KEY_HEADER + ": a quote that does not end where the value does");
+        throw ProblemException.field(KEY_HEADER, KEY_HEADER + ": the closing quote must end the value");
     }
 }

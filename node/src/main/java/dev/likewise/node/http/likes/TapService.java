@@ -6,16 +6,16 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.NodeView;
-import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Receipts.Receipt;
 import dev.likewise.node.api.Receipts.ReceiptKey;
-import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
@@ -51,7 +51,7 @@ public final class TapService {
     private static final int RETRY_SECONDS = 1;
 
     private static final int KEY_CHARACTERS_MAX = 128;
-    /** Clients know the nodes' clock to the second. A smaller difference says nothing about the way of the tap. */
+    /** Clients know the node's clock only to the second. A smaller difference is no evidence of a delay. */
     private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
 
     /** How long a tap waits for an earlier tap with the same idempotency key. */
@@ -77,19 +77,19 @@ public final class TapService {
     }
 
     /**
-     * What the user is told of a tap.
+     * An outcome as one user is shown it.
      *
      * @param key the register of the like
      * @param hidden whether the user must not see the count
      * @param replayed whether this is the answer to an earlier tap with the same idempotency key
-     * @param current for a replayed answer: whether the user likes the post now, if that has changed since
+     * @param current for a replayed answer: whether the user likes the post now, if the like has changed since
      */
     public record Answer(
             RegisterKey key, TapOutcome outcome, boolean hidden, boolean replayed, Optional<Boolean> current) {
 
         /**
-         * The user's session after the tap. Only a tap that was written just now is surely the user's last one; the session may know a
-         * newer one than a superseded or replayed answer.
+         * The user's session after the tap. Only a tap that was written just now is surely the user's last one; the
+         * session may know a newer one than a superseded or replayed answer.
          */
         public Session addTo(Session session) {
             long postHash = SubjectHash.of(key.subject().id());
@@ -155,7 +155,7 @@ public final class TapService {
         submit(new Pending(tap, reply));
     }
 
-    /** A tap that a writer has. */
+    /** A tap that waits for its commit. */
     private final class Pending extends PendingTap {
         private final Reply reply;
 
@@ -230,7 +230,7 @@ public final class TapService {
         return ReceiptKey.of(text);
     }
 
-    /** Without the fingerprint: a different request under the same key must wait too, before it is refused. */
+    /** A user's key. It has no fingerprint: another request under the same key must also wait before it is refused. */
     private record Claim(String user, ReceiptKey key) {
         Claim(TapRequest tap) {
             this(tap.user(), tap.receiptKey().orElseThrow());
@@ -318,7 +318,7 @@ public final class TapService {
             throw ProblemException.field(
                     ProblemType.IDEMPOTENCY_KEY_REUSED,
                     reply.keyName(),
-                    reply.keyName() + ": given before, with another request");
+                    reply.keyName() + ": already used for another request");
         }
         if (receipt.outcome().kind() == TapOutcome.Kind.NOT_LIKED) {
             throw notLiked().with(REPLAYED, "true");
@@ -355,7 +355,7 @@ public final class TapService {
                 : new Age(TimeUnit.MILLISECONDS.toMicros(millis), arrivedAfter, System.nanoTime());
     }
 
-    /** The age by the time of the tap. It includes the way to this node, so the tap has not waited unread. */
+    /** The age of a tap that states its time. Such an age already includes the network and any wait in a socket. */
     Age ageByTime(String name, long tappedAt, long ageMillis, long arrivedAfter) {
         long readAt = System.nanoTime();
         long limit = view.tapAgeLimitMillis();

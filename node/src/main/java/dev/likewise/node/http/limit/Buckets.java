@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * One bucket of tokens for each of many, a token a call. Only so many are remembered; those used least make room. One that is
- * made anew is full, so who is forgotten gets a burst more, and never less than is due. A bucket that must be full again
- * anyway is forgotten too. Safe for all threads; never blocks.
+ * A token bucket for each key; a call takes one token. The number of buckets is bounded, and the least used are
+ * evicted. A new bucket is full, so an eviction gives a client an extra burst and never takes one away. A bucket also
+ * expires when it would be full again. Safe for all threads; never blocks.
  *
- * @param <K> whose
+ * @param <K> a user or a network
  */
 final class Buckets<K> {
     private final String whose;
@@ -28,8 +28,8 @@ final class Buckets<K> {
     private final Cache<K, Bucket> cache;
 
     /**
-     * @param whose for the problem's text
-     * @param nanos time that never goes back
+     * @param whose "user" or "address", for the problem's text
+     * @param nanos a monotonic clock
      */
     Buckets(String whose, Rate rate, int bucketsMax, LongSupplier nanos) {
         this.whose = whose;
@@ -77,13 +77,13 @@ final class Buckets<K> {
         }
     }
 
-    /** Takes one token if there is one; else after how many seconds there will be: 1 at least, 0 if it was taken. */
+    /** Takes one token and returns 0. If there is none, returns the seconds until the next one, at least 1. */
     int tryTake(K key) {
         ConsumptionProbe probe = cache.get(key, missing -> full()).tryConsumeAndReturnRemaining(1);
         if (probe.isConsumed()) {
             return 0;
         }
-        // Rounded up: who comes back then finds a token.
+        // Round up, so that a client that waits this long finds a token.
         long nanos = probe.getNanosToWaitForRefill() + TimeUnit.SECONDS.toNanos(1) - 1;
         return (int) Math.max(1, TimeUnit.NANOSECONDS.toSeconds(nanos));
     }
@@ -95,7 +95,7 @@ final class Buckets<K> {
                 .build();
     }
 
-    /** How many are remembered. */
+    /** The number of buckets. */
     long size() {
         cache.cleanUp();
         return cache.estimatedSize();

@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds out where a request comes from. Each proxy appends to {@code X-Forwarded-For} whom it has it from, so the list is read
- * from its end, for as long as those who wrote it are trusted; what stands before may be made up.
+ * Finds the address of a request's client. Each proxy appends its own client to {@code X-Forwarded-For}. So we read the
+ * list from its end, and stop at the first untrusted address. Earlier entries may be forged.
  */
 final class ClientAddress {
-    /** No way has more proxies; whoever sends a longer list is not read further. */
+    /** No real request passes more proxies. Further entries are ignored. */
     private static final int HOPS_MAX = 16;
     /** Some proxies write a port too, and then brackets around IPv6. */
     private static final Pattern ENTRY = Pattern.compile("(?:\\[([^\\[\\]]+)]|([0-9.]+)|([0-9A-Fa-f:.]+))(?::[0-9]+)?");
@@ -25,7 +25,7 @@ final class ClientAddress {
         this.trusted = trusted;
     }
 
-    /** The last address that is vouched for: the other end of the connection where that is no trusted proxy. */
+    /** The client's address. It is the peer of the connection, unless that is a trusted proxy. */
     InetAddress of(InetAddress peer, HttpHeaders headers) {
         return isTrusted(peer) ? of(peer, headers.getAll(HeaderNames.FORWARDED_FOR)) : peer;
     }
@@ -43,7 +43,7 @@ final class ClientAddress {
             while (end >= 0) {
                 int comma = list.lastIndexOf(',', end - 1);
                 InetAddress entry = address(list.substring(comma + 1, end).trim());
-                // What cannot be read was vouched for by nobody.
+                // An unreadable entry ends the trusted part of the list.
                 if (entry == null || ++hops > HOPS_MAX) {
                     return known;
                 }
@@ -76,8 +76,8 @@ final class ClientAddress {
     }
 
     /**
-     * What one client is taken to have: one address of IPv4, the first half of one of IPv6. A subscriber gets a whole /64 there, and
-     * would have as many buckets as there are addresses in it.
+     * One client: an IPv4 address, or an IPv6 /64. A subscriber owns a whole /64, and must not get a bucket for each
+     * address in it.
      */
     record Network(boolean six, long bits) {
         static Network of(InetAddress address) {

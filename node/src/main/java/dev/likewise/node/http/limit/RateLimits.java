@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The limits of a public port, as its dispatcher takes them. Safe for all threads. */
+/** The rate limits of the public port, by address and by user. Safe for all threads. */
 public final class RateLimits {
     private final Optional<AddressGate> addresses;
     private final Optional<Buckets<String>> users;
 
-    /** @param nanos time that never goes back */
+    /** @param nanos a monotonic clock */
     public RateLimits(RateSettings settings, LongSupplier nanos) {
         addresses = settings.address().isOn() ? Optional.of(new AddressGate(settings, nanos)) : Optional.empty();
         users = settings.user().isOn()
@@ -29,12 +29,12 @@ public final class RateLimits {
                 : Optional.empty();
     }
 
-    /** How often an address may call. */
+    /** The limit by address. */
     public Gate gate() {
         return addresses.<Gate>map(gate -> gate).orElse(Gate.OPEN);
     }
 
-    /** How often a user may, once known. */
+    /** Adds the limit by user to an identification. */
     public Identification users(Identification identification) {
         return addresses.isEmpty() && users.isEmpty()
                 ? identification
@@ -58,9 +58,9 @@ public final class RateLimits {
     }
 
     /**
-     * Counts one more call that came on a connection which a request has opened.
+     * Counts a socket message as one more call of the request that opened the socket.
      *
-     * @throws ProblemException 429 if that is too many
+     * @throws ProblemException 429 if a limit is exceeded
      */
     public void callAgain(Request opened) {
         gate().arrive(opened.client(), opened.headers());
@@ -68,18 +68,18 @@ public final class RateLimits {
     }
 
     /**
-     * Turns away who calls too often from one address, before the body is read and a token checked. Where many users turn out to share
-     * an address that was turned away, it is most likely a proxy's, and the limit hits everybody: {@link #hint} says so.
+     * Refuses an address that calls too often, before the body is read or a token is checked. If many users share a
+     * refused address, it is probably a proxy, and {@link #hint} reports that.
      */
     private static final class AddressGate implements Gate {
         private static final int CROWDS_MAX = 100;
         private static final Duration CROWD_AGE_MAX = Duration.ofMinutes(1);
-        /** No household has as many. */
+        /** More users than a household has. */
         private static final int CROWD = 10;
 
         private final ClientAddress addresses;
         private final Buckets<Network> buckets;
-        /** Who came lately from addresses that were turned away: hashes of users, and of whom proxies say that they call for. */
+        /** For each recently refused address: hashes of its users and of its {@code X-Forwarded-For} values. */
         private final Cache<Network, Set<Integer>> crowds;
 
         private volatile String hint = "";
@@ -112,7 +112,7 @@ public final class RateLimits {
             }
         }
 
-        /** Somebody has turned out to be behind a request that was let in. */
+        /** Notes the user of an admitted request. */
         void identified(Request request, String user) {
             if (hint.isEmpty() && crowds.estimatedSize() > 0) {
                 InetAddress address = addresses.of(request.client(), request.headers());
@@ -120,7 +120,7 @@ public final class RateLimits {
             }
         }
 
-        /** @param crowd who has come from there; {@code null} if nobody was turned away */
+        /** @param crowd the callers from this address; {@code null} if the address was not refused */
         private void join(InetAddress address, Set<Integer> crowd, String who) {
             if (crowd != null && who != null && crowd.add(who.hashCode()) && crowd.size() >= CROWD) {
                 hint = "many users call from " + address.getHostAddress()
@@ -130,12 +130,12 @@ public final class RateLimits {
             }
         }
 
-        /** That an address which is limited is most likely a proxy's, with what to do; empty as long as none is. */
+        /** Advice for the operator if a limited address is probably a proxy; else empty. */
         Optional<String> hint() {
             return Optional.of(hint).filter(text -> !text.isEmpty());
         }
 
-        /** All was said when it arrived. */
+        /** {@link #arrive} has done the check. */
         @Override
         public void check(Request request) {}
     }

@@ -5,12 +5,12 @@ import dev.likewise.node.http.server.Limits;
 import java.util.List;
 
 /**
- * How often the public port may be called.
+ * The rate limits of the public port.
  *
- * @param user by one user
- * @param address from one address, or one network of IPv6
- * @param trustedProxies who is verified when it says for whom it calls
- * @param bucketsMax how many users, and how many addresses, are remembered
+ * @param user for one user
+ * @param address for one IPv4 address or IPv6 network
+ * @param trustedProxies proxies whose {@code X-Forwarded-For} is trusted
+ * @param bucketsMax the most users, and the most addresses, that are tracked
  */
 public record RateSettings(Rate user, Rate address, List<AddressBlock> trustedProxies, int bucketsMax) {
     /** No limits. */
@@ -22,13 +22,13 @@ public record RateSettings(Rate user, Rate address, List<AddressBlock> trustedPr
     }
 
     /**
-     * How often one may call.
+     * One limit.
      *
-     * @param perSecond in the long run; 0 for as often as one likes
-     * @param burst at once, after a while of silence
+     * @param perSecond calls in the long run; 0 for no limit
+     * @param burst calls at once, after a pause
      */
     public record Rate(int perSecond, int burst) {
-        /** As often as one likes. */
+        /** No limit. */
         public static final Rate OFF = new Rate(0, 1);
 
         private static final int MAX = 1_000_000;

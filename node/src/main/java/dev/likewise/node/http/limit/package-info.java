@@ -1,5 +1,2 @@
-/**
- * How often one may call: per user and per address of a client. Knows of requests, callers and problems, not of likes; what it
- * turns away has no effect.
- */
+/** Rate limits by user and by client address. A refused request has no effect. */
 package dev.likewise.node.http.limit;

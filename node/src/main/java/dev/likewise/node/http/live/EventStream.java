@@ -18,7 +18,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
     private BodyStream out;
     private Viewing viewing;
 
-    /** @param first what is shown at once */
+    /** @param first the counts that are sent at once */
     EventStream(LiveHub hub, Request request, List<LiveCount> first) {
         this.hub = hub;
         this.request = request;
@@ -44,7 +44,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
         return count.event();
     }
 
-    /** It falls silent. */
+    /** A stream sends nothing for a hidden count. */
     @Override
     public byte[] hidden(String post, Boolean liked) {
         return NOTHING;

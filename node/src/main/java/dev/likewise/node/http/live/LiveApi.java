@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 public final class LiveApi {
     private static final HeaderBlock EVENTS = HeaderBlock.of(
             "Content-Type", "text/event-stream",
-            // A proxy that packs answers would keep the first events until it has enough of them to pack.
+            // Without no-transform, a compressing proxy buffers the first events.
             "Cache-Control", "no-store, no-transform",
-            // nginx would keep events until there are enough of them.
+            // Without this header, nginx buffers the events.
             "X-Accel-Buffering", "no");
 
     private static final String PROTOCOL = "likewise.v1";
@@ -64,8 +64,8 @@ public final class LiveApi {
     }
 
     /**
-     * {@code GET /v1/live}: a WebSocket for counts as they change and for taps. Pages of other origins are asked for here, as a
-     * browser lets all of them open sockets, and shows them what comes.
+     * {@code GET /v1/live}: a WebSocket for live counts and taps. The route checks the origin itself, because browsers
+     * do not apply CORS to sockets.
      */
     private final class SocketRoute implements Route {
         @Override
@@ -84,7 +84,7 @@ public final class LiveApi {
             }
         }
 
-        /** Whether the page came from where the socket goes, whatever stands before this node and speaks TLS. */
+        /** Whether page and socket have the same host. The scheme is ignored, because a proxy may end TLS. */
         private static boolean isOwn(String origin, String authority) {
             int scheme = origin.indexOf("://");
             return scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(authority);
@@ -105,7 +105,7 @@ public final class LiveApi {
             }
             if (!offered.isEmpty()) {
                 throw ProblemException.field(
-                        PROTOCOL_FIELD, PROTOCOL_FIELD + ": none that is spoken here (expected: " + PROTOCOL + ")");
+                        PROTOCOL_FIELD, PROTOCOL_FIELD + ": no supported protocol (expected: " + PROTOCOL + ")");
             }
             return Optional.empty();
         }

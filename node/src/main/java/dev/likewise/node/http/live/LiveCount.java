@@ -7,8 +7,8 @@ import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.WebSocketFrames;
 
 /**
- * A post's count at one moment, encoded at most once for all who are shown it in one form: plain arrays, which need no counting
- * of who still has them. Safe for all threads.
+ * A post's count at one moment. Each form is encoded once and shared by all clients, as a plain array that needs no
+ * reference counting. Safe for all threads.
  */
 final class LiveCount {
     private static final byte[] ID = JsonBytes.ascii("id: ");
@@ -20,7 +20,7 @@ final class LiveCount {
     private final String post;
     private final long count;
     private final boolean hidden;
-    /** Made by the first who wants it; if two do so at once, both make the same. */
+    /** Encoded on first use. A race is harmless: both threads make the same bytes. */
     private volatile byte[] event;
 
     private volatile byte[] frame;
@@ -52,8 +52,8 @@ final class LiveCount {
     }
 
     /**
-     * As a server-sent event; not to be changed. Its id is the count: a number of its own would tell how often others changed
-     * that are hidden.
+     * The server-sent event; do not modify it. Its id is the count, because a sequence number would reveal how often
+     * hidden counts change.
      */
     byte[] event() {
         if (event == null) {
@@ -64,7 +64,7 @@ final class LiveCount {
         return event;
     }
 
-    /** As a frame; not to be changed. */
+    /** The WebSocket frame; do not modify it. */
     byte[] frame() {
         if (frame == null) {
             frame = WebSocketFrames.text(json().raw('}'));
@@ -72,7 +72,7 @@ final class LiveCount {
         return frame;
     }
 
-    /** As a frame for one user, who likes the post now, or does not any more. */
+    /** The frame for one user whose like has changed. */
     byte[] frame(boolean liked) {
         return WebSocketFrames.text(Answers.liked(json(), liked).raw('}'));
     }
@@ -82,17 +82,17 @@ final class LiveCount {
         return Answers.count(text.raw(FRAME).string(post).raw(','), count);
     }
 
-    /** Whether whoever was shown the other need not be shown this. */
+    /** Whether both have the same number and the same hidden flag. */
     boolean saysTheSame(LiveCount other) {
         return other != null && count == other.count && hidden == other.hidden;
     }
 
-    /** Whether who was shown the other's number need not be shown this. */
+    /** Whether both have the same number. */
     boolean counts(LiveCount other) {
         return other != null && count == other.count;
     }
 
-    /** Whether the other looks the same where large counts are rounded. */
+    /** Whether both have the same display form. */
     boolean displays(LiveCount other) {
         return counts(other) || (other != null && Answers.display(count).equals(Answers.display(other.count)));
     }

@@ -36,10 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who watches which posts, and the tick that tells them. A tap marks its post, if anybody watches it, and nothing more. Listeners
- * are spread over cohorts, whose turns are spread over the tick, so that ten thousand sockets on one post are a steady load and no
- * stampede: at each turn a thread of the hub's own reads the count of each marked post that somebody in that cohort watches, and
- * gives it to their event loop. Safe for all threads.
+ * Knows which clients watch which posts, and pushes changed counts once a tick. A tap only marks its post, and only if
+ * the post is watched. Safe for all threads.
+ *
+ * <p>A tick has several time slots, and each client belongs to the cohort of one slot. So ten thousand sockets on one
+ * post are a steady load. In each slot, the ticker thread reads the changed counts that the cohort watches, and hands
+ * them to the cohort's event loop.
  */
 public final class LiveHub implements CountWatch, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveHub.class);
@@ -54,16 +56,16 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final LiveSettings settings;
     private final LiveCounters counters;
     private final Map<String, LiveTopic> topics = new ConcurrentHashMap<>();
-    /** Of each event loop as many as there are slots in a tick. */
+    /** For each event loop, one cohort for each slot. */
     private final Map<ScheduledExecutorService, List<Cohort>> cohorts = new ConcurrentHashMap<>();
 
     private final int slots;
-    /** Whose task it is to be told, and to beat. Only the ticker. */
+    /** The current slots for pushes and heartbeats. Ticker thread only. */
     private int pushSlot;
 
     private int beatSlot;
     private final Queue<LiveTopic> marked = new ConcurrentLinkedQueue<>();
-    /** By user, of those who are known. */
+    /** The sockets of identified users, by user. */
     private final Map<String, Set<LiveSocket>> sockets = new ConcurrentHashMap<>();
 
     private final Queue<OwnLike> ownLikes = new ConcurrentLinkedQueue<>();
@@ -71,10 +73,10 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-live"));
 
-    /** What has become of a user's like, for one of the user's sockets. */
+    /** A change of a user's like, for one of that user's sockets. */
     private record OwnLike(LiveSocket socket, String post, boolean liked) {}
 
-    /** A hub that does not tick yet. */
+    /** Call {@link #start} next. */
     public LiveHub(Services services, LiveSettings settings) {
         this.services = services;
         this.settings = settings;
@@ -82,9 +84,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         this.slots = (int) Math.min(SLOTS_MAX, settings.tickMillis() / SLOT_MILLIS);
     }
 
-    /** Begins to tick. */
+    /** Starts the pushes and heartbeats. */
     public void start() {
-        // With a delay and not at a rate: a task that is late must not make the next one early.
+        // A fixed delay, not a fixed rate: a late slot must not make the next one early.
         repeat(this::push, settings.tickMillis());
         repeat(this::beat, settings.beatMillis());
     }
@@ -96,7 +98,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     @Override
     public void changed(Subject subject) {
-        // What was watched may have been hidden, and the other way round.
+        // Hiding or showing a count also changes what clients see.
         if (subject.relation() == Relation.LIKE || subject.relation() == Relation.HIDES_COUNT) {
             LiveTopic topic = topics.get(subject.id());
             if (topic != null && !mark(topic)) {
@@ -118,7 +120,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         topics.values().forEach(this::mark);
     }
 
-    /** Whether it was not marked before. */
+    /** Marks a topic as changed; false if it was marked already. */
     private boolean mark(LiveTopic topic) {
         boolean first = !topic.marked.get() && topic.marked.compareAndSet(false, true);
         if (first) {
@@ -139,12 +141,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return counters;
     }
 
-    /**
-     * Asked before a watcher is taken.
-     *
-     * @param posts how many it wants to watch
-     * @throws ProblemException 503 if too many are watched
-     */
+    /** @throws ProblemException 503 if there is no room to watch this many more posts */
     void requireRoom(int posts) {
         if (watched.get() + posts > settings.watchedMax()) {
             throw new ProblemException(ProblemType.OVERLOADED, "too many posts are watched")
@@ -153,7 +150,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
     }
 
-    /** Has a listener beat until it leaves the cohort that it is given. On its loop. */
+    /** Adds a client to the smallest cohort of its event loop, which starts its heartbeats. Call on that loop. */
     Cohort enter(ScheduledExecutorService loop, Viewing listener) {
         List<Cohort> here = cohorts.computeIfAbsent(
                 loop,
@@ -163,7 +160,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return smallest;
     }
 
-    /** Has a socket told of its user's likes from now on, whichever way they come. */
+    /** From now on, tells a socket about its user's likes from any source. */
     void enter(String user, LiveSocket socket) {
         sockets.compute(user, (id, known) -> {
             Set<LiveSocket> own = known == null ? ConcurrentHashMap.newKeySet() : known;
@@ -172,12 +169,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         });
     }
 
-    /** Ends what {@link #enter(String, LiveSocket)} began, if it did. */
+    /** Undoes {@link #enter(String, LiveSocket)}; harmless if the socket never entered. */
     void leave(String user, LiveSocket socket) {
         sockets.computeIfPresent(user, (id, own) -> own.remove(socket) && own.isEmpty() ? null : own);
     }
 
-    /** Has a listener told of a post, from the next task of its cohort until {@link #leave}. On its loop. */
+    /** Pushes a post to a client, from the next slot of its cohort on. Call on the client's event loop. */
     LiveTopic watch(String post, Cohort cohort, Viewing listener) {
         watched.incrementAndGet();
         LiveTopic topic = topics.compute(post, (id, known) -> {
@@ -190,14 +187,14 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return topic;
     }
 
-    /** Ends what {@link #watch} began. On the loop. */
+    /** Undoes {@link #watch}. Call on the client's event loop. */
     void leave(LiveTopic topic, Cohort cohort, Viewing listener) {
         topic.listeners.computeIfPresent(cohort, (at, all) -> all.remove(listener) && all.isEmpty() ? null : all);
         topics.computeIfPresent(topic.post(), (id, known) -> --known.watchers == 0 ? null : known);
         watched.decrementAndGet();
     }
 
-    /** How many posts all who watch watch together. */
+    /** The number of watched posts, summed over all clients. */
     public int watched() {
         return watched.get();
     }
@@ -211,7 +208,8 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                     cohort.changed.add(topic);
                 }
             }
-            // After the marks, which are set later, and before the counts, with which they are told.
+            // A tap queues its like before it marks the post. Taking the likes after the marks, and before the counts,
+            // ensures that each like goes out with its count.
             for (OwnLike own = ownLikes.poll(); own != null; own = ownLikes.poll()) {
                 own.socket().changed(own.post(), own.liked());
             }
@@ -230,7 +228,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         cohorts.values().forEach(here -> here.get(beatSlot).beats.forAll());
     }
 
-    /** Whether it could be read. */
+    /** Reads a topic's count; false if the store failed. */
     private boolean refresh(LiveTopic topic) {
         try {
             topic.update(LiveCount.read(services.reader(), topic.post()));
@@ -241,7 +239,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
     }
 
-    /** Ends the ticking; a tick under way is waited for. */
+    /** Stops the ticker, and waits for a running slot. */
     @Override
     public void close() {
         ticker.shutdownNow();
@@ -257,12 +255,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** A post that is watched. */
     static final class LiveTopic {
         private final String post;
-        /** Whose event loop alone looks into a set. */
+        /** Only a cohort's event loop touches that cohort's set. */
         private final Map<Cohort, Set<Viewing>> listeners = new ConcurrentHashMap<>();
 
         private final AtomicBoolean marked = new AtomicBoolean();
         private volatile LiveCount latest;
-        /** How many watch it; guarded by the hub's map of topics. */
+        /** Guarded by the hub's map of topics. */
         private int watchers;
 
         LiveTopic(String post) {
@@ -273,14 +271,14 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             return post;
         }
 
-        /** The count of the last tick that looked; {@code null} before the first. Any thread. */
+        /** The count that the ticker read last; {@code null} before the first read. Any thread. */
         LiveCount latest() {
             return latest;
         }
 
-        /** Takes in a count. Only the tick. */
+        /** Ticker thread only. */
         void update(LiveCount count) {
-            // The one that is there may be encoded already.
+            // Keep an equal count, because it may be encoded already.
             if (!count.saysTheSame(latest)) {
                 latest = count;
             }
@@ -288,12 +286,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /**
-     * Listeners on one event loop who are told at the same moment of the tick, and what they have still to be told. A topic is in it
-     * once, however many ticks pass until the loop comes to it, so a loop that is slow tells less and not later.
+     * The clients of one event loop that share a slot, and their unsent topics. A topic waits only once, however many
+     * ticks pass. So a slow loop skips counts and builds no backlog.
      */
     static final class Cohort {
         private final ScheduledExecutorService loop;
-        /** Only the tick. */
+        /** Ticker thread only. */
         private final Set<LiveTopic> changed = new HashSet<>();
 
         private final Set<LiveTopic> unsent = ConcurrentHashMap.newKeySet();
@@ -310,9 +308,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         }
 
         /**
-         * Has the loop push what has changed.
+         * Makes the event loop push the changed topics. Ticker thread only.
          *
-         * @param refresh brings a topic up to date; what cannot be is told with the next call. Only the tick
+         * @param refresh reads a topic's count; if it fails, the topic waits for the next call
          */
         void deliver(Predicate<LiveTopic> refresh) {
             for (Iterator<LiveTopic> next = changed.iterator(); next.hasNext(); ) {
@@ -332,7 +330,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             Set<Viewing> concerned = new LinkedHashSet<>();
             for (Iterator<LiveTopic> next = unsent.iterator(); next.hasNext(); ) {
                 LiveTopic topic = next.next();
-                // Before it is told: what changes meanwhile comes again.
+                // Remove first, so that a change during the push adds the topic again.
                 next.remove();
                 for (Viewing listener : topic.listeners.getOrDefault(this, Set.of())) {
                     listener.changed(topic);
@@ -342,7 +340,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             pushes.forEach(concerned);
         }
 
-        /** On the loop. */
+        /** Call on the event loop. */
         void leave(Viewing listener) {
             listeners.leave(listener);
         }

@@ -34,8 +34,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client's socket: the counts that it watches, and its taps, which go the way of all taps. Each message counts as a request
- * where requests are limited. Taps on one post are taken in the order in which they came. On the event loop.
+ * One client's WebSocket: its watched posts and its taps. Each message counts as a request for the rate limits. Taps on
+ * one post go to {@link TapService} in the order of their arrival. Runs on the event loop.
  */
 final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     /** The members that each type of message may have; see {@code docs/live.schema.json}. */
@@ -54,7 +54,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     private final Services services;
     private final RateLimits rates;
     private final Credentials credentials;
-    /** The request that has opened it; its caller is who is here. */
+    /** The request that opened the socket. It holds the current caller. */
     private final Request request;
 
     private final KeyedLock<String> posts = new KeyedLock<>();
@@ -62,7 +62,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     private Viewing viewing;
     private Session session = Session.EMPTY;
     private boolean tokenMissing;
-    /** A token is being checked; nothing is read until it is known whose it is. */
+    /** A token is being checked. The socket reads no messages meanwhile. */
     private boolean checking;
 
     private int tapsUnderWay;
@@ -194,11 +194,11 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         tokenMissing = false;
         request.setCaller(caller);
         hello();
-        // Last: what has waited is taken now, and answered behind the greeting.
+        // Resume last, so that waiting messages are answered after the hello.
         updateReading();
     }
 
-    /** The token was not taken. */
+    /** The token was refused. */
     @Override
     public void refuse(ProblemException problem) {
         checking = false;
@@ -231,7 +231,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         }
         socket.flush();
         if (!unread.isEmpty()) {
-            // If there is no room to read them now, the next tick shows them.
+            // If the pool is full, the next tick shows these counts.
             services.pool().offer(() -> unread.forEach(this::read));
         }
     }
@@ -276,7 +276,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         viewing.push();
     }
 
-    /** The user has liked a post or taken that back, here or anywhere else. Any thread. */
+    /** The user liked or unliked a post, on any connection or node. Any thread. */
     void changed(String post, boolean liked) {
         executor().execute(() -> viewing.own(post, liked));
     }
@@ -324,14 +324,14 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         viewing.end();
     }
 
-    /** One tap that came by a socket, until it is acknowledged. */
+    /** Answers one tap with an ack or an error, on the event loop. */
     private final class SocketReply implements TapService.Reply {
 
         private final String id;
         private final boolean like;
         private final Runnable done;
 
-        /** @param done run on the loop when it is acknowledged or refused */
+        /** @param done releases the post for the socket's next tap */
         SocketReply(String id, boolean like, Runnable done) {
 
             this.id = id;

@@ -8,7 +8,7 @@ import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.WebSocketFrames;
 
-/** What a socket is told besides counts; described by {@code docs/live.schema.json}. */
+/** The frames of a socket, except visible counts; see {@code docs/live.schema.json}. */
 final class SocketFrames {
     private static final byte[] HELLO = JsonBytes.ascii("{\"type\":\"hello\",\"region\":");
     private static final byte[] NODE = JsonBytes.ascii(",\"node\":");
@@ -31,7 +31,7 @@ final class SocketFrames {
 
     private SocketFrames() {}
 
-    /** @param user {@code null} for nobody in particular */
+    /** @param user {@code null} for an anonymous client */
     static byte[] hello(NodeView view, String user, LiveSettings settings, int postsMax) {
         JsonBytes json = new JsonBytes(USUAL_BYTES);
         json.raw(HELLO)
@@ -59,7 +59,7 @@ final class SocketFrames {
     /**
      * A tap is durable.
      *
-     * @param session the user's, as it is after it
+     * @param session the session token after the tap
      */
     static byte[] ack(String id, TapService.Answer answer, String session) {
         JsonBytes json = new JsonBytes(USUAL_BYTES + SESSION_BYTES);
@@ -71,7 +71,7 @@ final class SocketFrames {
         return WebSocketFrames.text(json.raw(SESSION).string(session).raw('}'));
     }
 
-    /** @param id of the message that it is about; {@code null} if that has none */
+    /** @param id of the refused message; {@code null} if it has none */
     static byte[] error(ProblemException problem, String id) {
         JsonBytes json = new JsonBytes(USUAL_BYTES);
         json.raw(ERROR).plain(problem.type().slug()).raw('"');

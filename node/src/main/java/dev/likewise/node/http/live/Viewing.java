@@ -14,9 +14,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /**
- * What one client is shown of the posts that it watches: of each the latest count, if that differs from what it was shown last,
- * and nothing that is hidden from it. A client that does not keep up is shown the latest when it does, and nothing of what was
- * between. On the event loop.
+ * The posts that one client watches. The client gets the latest count of a post if it differs from the last one sent,
+ * and never a count that is hidden from it. A slow client skips the counts in between. Runs on the event loop.
  */
 final class Viewing {
     private final LiveHub hub;
@@ -29,15 +28,15 @@ final class Viewing {
     private final Map<String, Watched> watched = new HashMap<>();
     private final Set<Watched> waiting = new LinkedHashSet<>();
 
-    /** How counts are told. */
+    /** The encoding of counts: server-sent events or WebSocket frames. */
     interface Form {
         /** @param liked whether the viewer likes the post, {@code null} if that has not changed */
         byte[] shown(LiveCount count, Boolean liked);
 
-        /** That a count is hidden from this client; empty for nothing. */
+        /** The message for a hidden count; empty to send nothing. */
         byte[] hidden(String post, Boolean liked);
 
-        /** Time to show that the connection lives. */
+        /** Sends a heartbeat. */
         void beat();
     }
 
@@ -48,25 +47,25 @@ final class Viewing {
         private LiveCount latest;
         private LiveCount shown;
         private boolean shownHidden;
-        /** What has become of the viewer's own like; {@code null} if that was told. */
+        /** The new state of the viewer's like; {@code null} after it was sent. */
         private Boolean liked;
 
-        /** It is being read whether it is hidden. */
+        /** A read thread is checking whether the count is hidden. */
         private boolean asking;
-        /** There is something newer than when that was asked. */
+        /** A newer count arrived during that check. */
         private boolean askAgain;
 
         Watched(LiveTopic topic) {
             this.topic = topic;
         }
 
-        /** Whether the viewer need not be shown this count. */
+        /** Whether this count looks like the last one sent. */
         boolean looksAsShown(LiveCount count) {
             return byDisplay ? count.displays(shown) : count.counts(shown);
         }
     }
 
-    /** @param viewer user is shown the counts; {@code null} for nobody in particular */
+    /** @param viewer gives the user; {@code null} for an anonymous client */
     Viewing(LiveHub hub, Supplier<String> viewer, Sink out, Form form) {
         this.hub = hub;
         this.reader = hub.services().reader();
@@ -87,10 +86,10 @@ final class Viewing {
     }
 
     /**
-     * Shows a post from now on; one that is watched already is shown again.
+     * Starts to show a post. A post that is watched already is sent again.
      *
-     * @param byDisplay whether it is shown only when it looks different, see {@link LiveCount#displays}
-     * @param known what is shown at once; {@code null} to show what the next tick finds
+     * @param byDisplay whether to send a count only if its display form changes
+     * @param known the count to send at once; {@code null} to wait for the next tick
      */
     void watch(String post, boolean byDisplay, LiveCount known) {
         Watched one = watched.get(post);
@@ -101,7 +100,7 @@ final class Viewing {
         one.byDisplay = byDisplay;
         one.shown = null;
         one.shownHidden = false;
-        // What a tick has found is newer than what was read to begin with.
+        // A count that a tick delivered is newer than the initial read.
         LiveCount ticked = one.topic.latest();
         one.latest = one.latest != null ? one.latest : known != null ? known : ticked;
         if (one.latest != null) {
@@ -109,11 +108,7 @@ final class Viewing {
         }
     }
 
-    /**
-     * What was read of a post that is watched already; of no use if a tick was faster.
-     *
-     * @param known the count
-     */
+    /** Shows the result of a post's initial read, unless a tick was faster. */
     void found(LiveCount known) {
         Watched one = watched.get(known.post());
         if (one != null && one.latest == null) {
@@ -122,7 +117,7 @@ final class Viewing {
         }
     }
 
-    /** The viewer has liked a post or taken that back. As that changes the count, it is told with the next one. */
+    /** Notes the viewer's like or unlike. It changes the count, so it goes out with the next count. */
     void own(String post, boolean liked) {
         Watched one = watched.get(post);
         if (one != null) {
@@ -130,7 +125,7 @@ final class Viewing {
         }
     }
 
-    /** Shows a post no more. */
+    /** Stops watching a post. */
     void unwatch(String post) {
         Watched one = watched.remove(post);
         if (one != null) {
@@ -139,7 +134,7 @@ final class Viewing {
         }
     }
 
-    /** Shows nothing any more. */
+    /** Stops watching all posts, and leaves the cohort. */
     void end() {
         watched.values().forEach(one -> hub.leave(one.topic, cohort, this));
         watched.clear();
@@ -158,7 +153,7 @@ final class Viewing {
         }
     }
 
-    /** Shows what waits, as far as the client takes it. */
+    /** Sends the waiting counts while the client can take them. */
     void push() {
         for (Watched one : List.copyOf(waiting)) {
             if (!out.isWritable()) {
@@ -171,8 +166,8 @@ final class Viewing {
     }
 
     /**
-     * Scripts in browsers see neither pings nor comments, so one count is said again. Whoever hears nothing of what they watch
-     * knows that something on the way swallows it.
+     * Sends a heartbeat, and repeats one count, because scripts in browsers see neither pings nor comments. A client
+     * that gets no counts then knows that a proxy drops them.
      */
     void beat() {
         push();
@@ -186,13 +181,13 @@ final class Viewing {
         form.beat();
     }
 
-    /** Else the next tick says another: user has just tapped must not see the count go back for that long. */
+    /** Whether the count last sent is current. A stale one would make the count jump back just after a tap. */
     private boolean stillHolds(Watched one) {
         LiveCount now = LiveCount.inMemory(reader, one.topic.post());
         return now == null || one.looksAsShown(now);
     }
 
-    /** What was shown last, and what has become of the viewer's like. */
+    /** Sends the shown state, and any change of the viewer's like. */
     private void write(Watched one) {
         out.write(one.shownHidden ? form.hidden(one.topic.post(), one.liked) : form.shown(one.shown, one.liked));
         one.liked = null;
@@ -216,7 +211,7 @@ final class Viewing {
         }
     }
 
-    /** Only an author sees a count that is hidden, and user that is takes a read. Where there is no room for it, it is asked later. */
+    /** Checks on a read thread whether the count is hidden from this viewer. If the pool is full, the post waits. */
     private void ask(Watched one) {
         if (one.asking) {
             one.askAgain = true;
@@ -233,7 +228,7 @@ final class Viewing {
         }
     }
 
-    /** What cannot be read is not shown. */
+    /** If the store fails, the count stays hidden. */
     private boolean isHidden(String post, String user) {
         try {
             return reader.isHidden(post, user);

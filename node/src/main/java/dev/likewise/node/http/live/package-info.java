@@ -1,6 +1,6 @@
 /**
- * Counts that are pushed while they change. {@link dev.likewise.node.http.live.LiveHub} looks once a tick at what has changed, reads
- * each count once and hands it to the event loops of those who watch; what it costs depends on how many posts and watchers
- * there are, and not on how many taps.
+ * Pushes counts as they change. Once a tick, {@link dev.likewise.node.http.live.LiveHub} reads the changed counts and
+ * hands them to the clients' event loops. The cost depends on the number of posts and clients, not on the number of
+ * taps.
  */
 package dev.likewise.node.http.live;

@@ -9,7 +9,7 @@ import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.TlsFiles;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -14,13 +14,13 @@ import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.EventLoops;
-import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.Dispatcher.Gate;
+import dev.likewise.node.http.server.Dispatcher.Identification;
+import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.Identification;
-import dev.likewise.node.http.server.Mount;
+import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
@@ -191,12 +191,11 @@ public final class NodeHttp implements AutoCloseable {
         HeaderBlock common = HeaderBlock.of("Likewise-Region", self.region(), "Likewise-Node", self.node());
         Optional<Tls> certificate = tls.isPresent() ? Optional.of(Tls.open(tls.get())) : Optional.empty();
         try {
-            return HttpServer.start(
+            return new HttpServer(
                     loops,
                     address,
                     dispatcher,
                     common,
-                    settings.limits(),
                     settings.timeouts(),
                     backend.clock(),
                     certificate);

@@ -1,8 +1,8 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.http.server.RequestObserver;
 import java.util.List;
 
 /**

@@ -1,14 +1,14 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Json;
-import dev.likewise.node.http.server.Mount;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -75,7 +75,7 @@ final class RegionsMount implements Mount {
 
     /** {@code GET /_dev}: the nodes of this process, and their own addresses. */
     void list(Request request, Responder responder) {
-        responder.respond(Response.of(Status.OK, HEADERS, Json.object(json -> {
+        responder.respond(Response.of(HttpResponseStatus.OK, HEADERS, Json.object(json -> {
             json.writeArrayFieldStart("regions");
             for (String region : neighbours.regions()) {
                 Optional<NodeHttp> servers = neighbours.servers(region);

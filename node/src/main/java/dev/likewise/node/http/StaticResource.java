@@ -2,14 +2,14 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.HeaderBlock;
-import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,8 +38,8 @@ final class StaticResource implements Route {
 
         Response answer(Request request) {
             return EntityTag.matches(request, tag)
-                    ? Response.empty(Status.NOT_MODIFIED, unchanged)
-                    : Response.of(Status.OK, headers, content);
+                    ? Response.empty(HttpResponseStatus.NOT_MODIFIED, unchanged)
+                    : Response.of(HttpResponseStatus.OK, headers, content);
         }
     }
 
@@ -74,7 +74,7 @@ final class StaticResource implements Route {
 
     /** Whether the client names gzip with a quality above 0. */
     private static boolean takesGzip(Request request) {
-        return request.headers(HeaderNames.ACCEPT_ENCODING).stream()
+        return request.headers(HttpHeaderNames.ACCEPT_ENCODING).stream()
                 .flatMap(field -> Arrays.stream(field.toLowerCase(Locale.ROOT).split(",", -1)))
                 .map(coding -> coding.replace(" ", ""))
                 .anyMatch(coding -> coding.equals("gzip") || coding.matches("gzip;q=(1|0\\.0*[1-9])[0-9.]*"));

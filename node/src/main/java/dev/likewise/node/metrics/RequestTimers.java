@@ -1,12 +1,12 @@
 package dev.likewise.node.metrics;
 
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters.ReasonCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
-import dev.likewise.node.http.server.RequestObserver;
-import dev.likewise.node.http.server.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class RequestTimers implements RequestObserver {
     private final MeterRegistry registry;
     private final ReasonCounters<ShedReason> sheds;
     /** Timers by route, then by the method's index in {@link #METHODS}. Other methods share the last index. */
-    private final Map<String, List<Map<Status, Timer>>> routes = new ConcurrentHashMap<>();
+    private final Map<String, List<Map<HttpResponseStatus, Timer>>> routes = new ConcurrentHashMap<>();
 
     RequestTimers(MeterRegistry registry, ReasonCounters<ShedReason> sheds) {
         this.registry = registry;
@@ -39,13 +39,13 @@ final class RequestTimers implements RequestObserver {
     }
 
     @Override
-    public void answered(String route, HttpMethod method, Status status, long nanos) {
-        List<Map<Status, Timer>> byMethod = routes.get(route);
+    public void answered(String route, HttpMethod method, HttpResponseStatus status, long nanos) {
+        List<Map<HttpResponseStatus, Timer>> byMethod = routes.get(route);
         if (byMethod == null) {
             byMethod = routes.computeIfAbsent(route, first -> noTimers());
         }
         int known = method == null ? -1 : METHODS.indexOf(method);
-        Map<Status, Timer> timers = byMethod.get(known < 0 ? METHODS.size() : known);
+        Map<HttpResponseStatus, Timer> timers = byMethod.get(known < 0 ? METHODS.size() : known);
         Timer timer = timers.get(status);
         if (timer == null) {
             timer = timer(route, known < 0 ? OTHER : method.name(), status);
@@ -54,14 +54,14 @@ final class RequestTimers implements RequestObserver {
         timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    private static List<Map<Status, Timer>> noTimers() {
-        return Stream.<Map<Status, Timer>>generate(ConcurrentHashMap::new)
+    private static List<Map<HttpResponseStatus, Timer>> noTimers() {
+        return Stream.<Map<HttpResponseStatus, Timer>>generate(ConcurrentHashMap::new)
                 .limit(METHODS.size() + 1L)
                 .toList();
     }
 
     /** Threads may race here: the registry returns the same timer for the same name and labels. */
-    private Timer timer(String route, String method, Status status) {
+    private Timer timer(String route, String method, HttpResponseStatus status) {
         return Timer.builder("likewise.http.request.duration")
                 .description("Time from the end of a request to its answer, or to the start of a stream.")
                 .tags("route", route, "method", method, "status", Integer.toString(status.code()))

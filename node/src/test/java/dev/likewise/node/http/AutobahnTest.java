@@ -6,22 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.EventLoops;
-import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.Dispatcher.Gate;
+import dev.likewise.node.http.server.Dispatcher.Identification;
+import dev.likewise.node.http.server.Dispatcher.Mount;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.Identification;
+import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Mount;
-import dev.likewise.node.http.server.RequestObserver;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
-import dev.likewise.node.http.server.SocketHandler;
-import dev.likewise.node.http.server.Timeouts;
 import dev.likewise.node.http.server.WebSocket;
-import dev.likewise.node.http.server.WebSocketFrames;
-import dev.likewise.node.http.server.WebSocketHandshake;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,7 +57,7 @@ class AutobahnTest {
     /** How a connection ends well. The suite says "by client" also where the server ends it, as it must after a bad frame. */
     private static final Set<String> FINE_ENDS = Set.of("OK", "INFORMATIONAL", "FAILED BY CLIENT");
 
-    private static final class Echo implements SocketHandler {
+    private static final class Echo implements WebSocket.Handler {
         private WebSocket socket;
 
         @Override
@@ -70,7 +67,7 @@ class AutobahnTest {
 
         @Override
         public void message(byte[] text) {
-            socket.write(WebSocketFrames.text(new JsonBytes(text.length).raw(text)));
+            socket.write(new JsonBytes(text.length).raw(text).toBytes());
             socket.flush();
         }
 
@@ -89,7 +86,7 @@ class AutobahnTest {
         RouteSpec echo = RouteSpec.get(
                 "/echo",
                 (request, responder) -> responder.respond(
-                        WebSocketHandshake.accept(request, Optional.empty(), new Echo(), MESSAGE_BYTES_MAX)));
+                        WebSocket.accept(request, Optional.empty(), new Echo(), MESSAGE_BYTES_MAX)));
         Dispatcher dispatcher = new Dispatcher(
                 new Router(List.of(echo)),
                 Gate.OPEN,
@@ -100,12 +97,11 @@ class AutobahnTest {
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (EventLoops loops = new EventLoops(1);
-                HttpServer server = HttpServer.start(
+                HttpServer server = new HttpServer(
                         loops,
                         free,
                         dispatcher,
                         HeaderBlock.EMPTY,
-                        Limits.DEFAULT,
                         Timeouts.DEFAULT,
                         Clock.systemUTC(),
                         Optional.empty())) {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

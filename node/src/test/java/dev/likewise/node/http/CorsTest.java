@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +92,7 @@ class CorsTest {
         "http://localhost.evil.example,false",
         "http://evil.example:3000,false",
         "http://127.0.0.1.evil.example,false",
+        "\u00e9://localhost,false",
         "null,false"
     })
     void pagesOfThisMachineMayBeAllowedTogether(String origin, boolean allowed) {

@@ -1,13 +1,13 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
-import dev.likewise.node.http.server.RequestObserver;
-import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +40,7 @@ final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
     }
 
     @Override
-    public void answered(String route, HttpMethod method, Status status, long nanos) {
+    public void answered(String route, HttpMethod method, HttpResponseStatus status, long nanos) {
         answers.add(route + " " + method + " " + status.code());
     }
 

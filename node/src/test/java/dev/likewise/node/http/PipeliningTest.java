@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.http.server.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -153,6 +154,22 @@ class PipeliningTest {
                 assertThat(TestJson.at(client.answer().body(), "post")).isEqualTo("p" + i);
             }
             sender.join();
+        }
+    }
+
+    @Test
+    void theOnlyRequestThatMayBeOpenCanSendItsBody() {
+        Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 1, 64, 128, 64L << 20);
+        try (RunningNode narrow = new RunningNode(TestSettings.with(one, Limits.Timeouts.DEFAULT, List.of()));
+                RawClient client = narrow.raw()) {
+            client.request(
+                    "POST",
+                    "/v1/posts/p/likes?user=u",
+                    "Expect: 100-continue",
+                    "Content-Type: application/json",
+                    "Content-Length: 2");
+            assertThat(client.answer().status()).isEqualTo(100);
+            assertThat(client.send("{}").answer().status()).isEqualTo(201);
         }
     }
 }

@@ -8,7 +8,7 @@ import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.TlsFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

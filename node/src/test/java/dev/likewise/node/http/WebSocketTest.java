@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.server.Limits;
-import dev.likewise.node.http.server.Timeouts;
+import dev.likewise.node.http.server.Limits.Timeouts;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -10,9 +10,9 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.node.json.JsonText;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,11 +57,11 @@ public final class AdminApi {
     }
 
     private static Route fixed(Object body) {
-        return (request, responder) -> responder.respond(json(Status.OK, body));
+        return (request, responder) -> responder.respond(json(HttpResponseStatus.OK, body));
     }
 
     /** An answer that no cache keeps. */
-    static Response json(Status status, Object body) {
+    static Response json(HttpResponseStatus status, Object body) {
         return Response.of(status, JSON, JsonText.of(body).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -86,7 +86,7 @@ public final class AdminApi {
             pool.run(
                     responder,
                     () -> responder.respond(Response.of(
-                            Status.OK, open ? OPEN : TEXT, scraper.scrape(open).getBytes(StandardCharsets.UTF_8))));
+                            HttpResponseStatus.OK, open ? OPEN : TEXT, scraper.scrape(open).getBytes(StandardCharsets.UTF_8))));
         }
     }
 }

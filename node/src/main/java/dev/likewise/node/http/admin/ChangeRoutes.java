@@ -13,7 +13,7 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
 
 /** Work that an operator starts. Retiring a replica and backing up answer when they are done; audits run on. */
@@ -39,7 +39,7 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
                 .retire(replica)
                 .whenComplete((retired, failure) -> responder.respond(
                         failure == null
-                                ? AdminApi.json(retired.safe() ? Status.OK : Status.ACCEPTED, retired)
+                                ? AdminApi.json(retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
                                 : new ProblemException(ProblemType.NOT_WRITABLE, "not retired: " + failure.getMessage())
                                         .retryAfter(RETIRE_RETRY_SECONDS)
                                         .response()));
@@ -70,7 +70,7 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
         backups.backUp(backupName(text(request, NAME)))
                 .whenComplete((made, failure) -> responder.respond(
                         failure == null
-                                ? AdminApi.json(Status.OK, made)
+                                ? AdminApi.json(HttpResponseStatus.OK, made)
                                 : problem(failure).response()));
     }
 
@@ -109,11 +109,11 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
             throw new ProblemException(ProblemType.AUDIT_RUNNING, "another audit is under way: see " + location)
                     .with("Location", location);
         }
-        responder.respond(AdminApi.json(Status.ACCEPTED, find(started.id())).with("Location", location));
+        responder.respond(AdminApi.json(HttpResponseStatus.ACCEPTED, find(started.id())).with("Location", location));
     }
 
     void auditReport(Request request, Responder responder) {
-        responder.respond(AdminApi.json(Status.OK, find(request.pathText("audit"))));
+        responder.respond(AdminApi.json(HttpResponseStatus.OK, find(request.pathText("audit"))));
     }
 
     private AuditReport find(String id) {

@@ -11,8 +11,8 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -200,6 +200,6 @@ record FaultRoutes(NodeView view, Faults faults) {
     }
 
     private static void respond(Responder responder, Object body) {
-        responder.respond(AdminApi.json(Status.OK, body));
+        responder.respond(AdminApi.json(HttpResponseStatus.OK, body));
     }
 }

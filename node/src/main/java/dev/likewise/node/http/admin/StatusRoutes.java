@@ -11,9 +11,9 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class StatusRoutes {
         List<String> reasons = reasons(request.query().text("for"));
         respond(
                 responder,
-                reasons.isEmpty() ? Status.OK : Status.UNAVAILABLE,
+                reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 new Readiness(reasons.isEmpty(), reasons));
     }
 
@@ -75,7 +75,7 @@ final class StatusRoutes {
         Audits.Summary audits = backend.audits().summary();
         respond(
                 responder,
-                Status.OK,
+                HttpResponseStatus.OK,
                 new NodeStatus(
                         view.cluster(),
                         view.self().region(),
@@ -123,7 +123,7 @@ final class StatusRoutes {
     }
 
     void peers(Request request, Responder responder) {
-        respond(responder, Status.OK, Map.of("peers", view.peers()));
+        respond(responder, HttpResponseStatus.OK, Map.of("peers", view.peers()));
     }
 
     /** All replicas that ever were members, as far as this node knows. */
@@ -139,7 +139,7 @@ final class StatusRoutes {
                         member.gossip(),
                         member.http(),
                         member.retired())));
-        respond(responder, Status.OK, Map.of("members", members));
+        respond(responder, HttpResponseStatus.OK, Map.of("members", members));
     }
 
     /**
@@ -149,14 +149,14 @@ final class StatusRoutes {
         pool.run(
                 responder,
                 () -> respond(
-                        responder, Status.OK, new NodeView.Digests(view.self().toString(), view.digests())));
+                        responder, HttpResponseStatus.OK, new NodeView.Digests(view.self().toString(), view.digests())));
     }
 
     void top(Request request, Responder responder) {
         int n = posts(request.query().text("n"));
         respond(
                 responder,
-                Status.OK,
+                HttpResponseStatus.OK,
                 new HotPosts.Top(backend.observed().hotPosts().top(n), HotPosts.WINDOW_SECONDS));
     }
 
@@ -173,7 +173,7 @@ final class StatusRoutes {
 
     private record Readiness(boolean ready, List<String> reasons) {}
 
-    private static void respond(Responder responder, Status status, Object body) {
+    private static void respond(Responder responder, HttpResponseStatus status, Object body) {
         responder.respond(AdminApi.json(status, body));
     }
 }

@@ -1,6 +1,6 @@
 package dev.likewise.node.http.auth;
 
-import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.Request;

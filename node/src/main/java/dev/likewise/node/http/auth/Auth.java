@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
 import dev.likewise.node.http.server.BoundedThreads;
-import dev.likewise.node.http.server.Gate;
+import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Caller;
-import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
@@ -13,10 +12,10 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Responses;
-import dev.likewise.node.http.server.WebSocketHandshake;
+import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -117,7 +116,7 @@ public final class BearerCredentials implements Credentials {
 
     private void settle(PendingCheck pending, Verdict verdict) {
         for (Waiting one : unchecked.remove(pending)) {
-            Responses.guard(one.asker(), () -> tell(verdict, one.next()));
+            one.asker().guard(() -> tell(verdict, one.next()));
         }
     }
 
@@ -179,10 +178,10 @@ public final class BearerCredentials implements Credentials {
      * @throws ProblemException 401 for two tokens, another scheme, or a token that is too long
      */
     static String tokenOf(Request request) {
-        List<String> values = request.headers(HeaderNames.AUTHORIZATION);
-        List<String> offered = request.header(HeaderNames.WEB_SOCKET_PROTOCOL) == null
+        List<String> values = request.headers(HttpHeaderNames.AUTHORIZATION);
+        List<String> offered = request.header(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL) == null
                 ? List.of()
-                : WebSocketHandshake.offered(request).stream()
+                : WebSocket.offered(request).stream()
                         .filter(BearerCredentials::isToken)
                         .toList();
         if (values.isEmpty() && offered.isEmpty()) {

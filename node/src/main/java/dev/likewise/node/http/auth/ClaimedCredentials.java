@@ -3,7 +3,6 @@ package dev.likewise.node.http.auth;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HeaderNames;
-import dev.likewise.node.http.server.PercentCoding;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
@@ -45,7 +44,7 @@ public final class ClaimedCredentials implements Credentials {
                     HEADER + ": has a question mark, which many clients send in place of a character that is not ASCII"
                             + " (expected: " + IN_QUERY + ")");
         }
-        String user = Query.checkedId(HEADER, PercentCoding.decodeHeader(HEADER, header, IN_QUERY));
+        String user = Query.checkedId(HEADER, Query.decodeHeader(HEADER, header, IN_QUERY));
         if (parameter != null && !parameter.equals(user)) {
             throw ProblemException.field(PARAMETER, "user: not the one in X-User-Id");
         }

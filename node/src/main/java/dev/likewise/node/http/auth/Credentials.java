@@ -2,7 +2,7 @@ package dev.likewise.node.http.auth;
 
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
-import dev.likewise.node.http.server.Identification;
+import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import java.util.function.Consumer;

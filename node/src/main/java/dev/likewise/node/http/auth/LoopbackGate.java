@@ -1,13 +1,12 @@
 package dev.likewise.node.http.auth;
 
 import dev.likewise.node.http.server.Cors;
-import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.Gate;
-import dev.likewise.node.http.server.HeaderNames;
+import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Set;
 
 /**
@@ -32,13 +31,13 @@ public final class LoopbackGate implements Gate {
             throw new ProblemException(
                     ProblemType.FOREIGN_REQUEST, "Host: not a loopback name (expected: localhost, 127.0.0.1 or [::1])");
         }
-        String origin = request.header(HeaderNames.ORIGIN);
+        String origin = request.header(HttpHeaderNames.ORIGIN);
         if (loopback && origin != null && !Cors.isLoopbackOrigin(origin)) {
             throw new ProblemException(ProblemType.FOREIGN_REQUEST, "Origin: a foreign page");
         }
         // A form cannot send DELETE. A foreign script needs a CORS preflight for it, which this port refuses.
         if (!request.isSafe() && !request.method().name().equals("DELETE")) {
-            Dispatcher.require(Media.JSON, request.header(HeaderNames.CONTENT_TYPE));
+            Media.JSON.require(request.header(HttpHeaderNames.CONTENT_TYPE));
         }
     }
 }

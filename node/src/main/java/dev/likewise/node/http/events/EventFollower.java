@@ -2,11 +2,10 @@ package dev.likewise.node.http.events;
 
 import dev.likewise.node.http.events.EventCursors.EventCursor;
 import dev.likewise.node.http.events.EventFeed.EventPage;
-import dev.likewise.node.http.server.BodyStream;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ReadPool;
-import dev.likewise.node.http.server.RetryDelay;
+import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -35,7 +34,7 @@ final class EventFollower implements StreamedBody {
     /** The last page said that more follows. */
     private boolean more;
 
-    private BodyStream out;
+    private StreamedBody.Output out;
     private boolean reading;
     private boolean ended;
 
@@ -59,9 +58,9 @@ final class EventFollower implements StreamedBody {
     }
 
     @Override
-    public void begins(BodyStream stream) {
+    public void begins(StreamedBody.Output stream) {
         out = stream;
-        out.write(JsonBytes.ascii("retry: " + RetryDelay.millis() + "\n\n"));
+        out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         hub.enter(this);
         arrived(first);
         first = null;

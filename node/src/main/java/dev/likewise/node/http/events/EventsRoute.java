@@ -14,7 +14,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -97,7 +97,7 @@ public final class EventsRoute implements Route {
         for (EventLine line : page.lines()) {
             body.writeBytes(line.json().raw('\n').toBytes());
         }
-        return Response.of(Status.OK, LINES, body.toByteArray())
+        return Response.of(HttpResponseStatus.OK, LINES, body.toByteArray())
                 .with(EventCursors.HEADER, cursors.text(page.next()))
                 .with(MORE, Boolean.toString(page.more()));
     }

@@ -10,7 +10,7 @@ import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -79,7 +79,7 @@ public final class Answers {
 
     /** The response to a user's read. It returns the user's session. */
     static Response forUser(JsonBytes json, String user, Session session) {
-        return Response.of(Status.OK, PRIVATE, json).with(SESSION, SessionToken.encode(user, session));
+        return Response.of(HttpResponseStatus.OK, PRIVATE, json).with(SESSION, SessionToken.encode(user, session));
     }
 
     /** The members of the answer to a tap, without braces. Requests and sockets get the same members. */

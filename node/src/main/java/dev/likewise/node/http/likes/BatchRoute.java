@@ -18,10 +18,9 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.Route;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -321,7 +320,7 @@ final class BatchRoute implements Route {
         }
 
         private void answer() {
-            Responses.guard(responder, () -> {
+            responder.guard(() -> {
                 repeats.forEach((line, first) -> {
                     String detail = rejected.get(first);
                     if (detail == null) {
@@ -332,7 +331,7 @@ final class BatchRoute implements Route {
                     }
                 });
                 end();
-                responder.respond(Response.of(Status.OK, Answers.TAP, json()));
+                responder.respond(Response.of(HttpResponseStatus.OK, Answers.TAP, json()));
             });
         }
 

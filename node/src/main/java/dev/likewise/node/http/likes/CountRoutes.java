@@ -16,7 +16,7 @@ import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -76,8 +76,8 @@ final class CountRoutes {
         String tag = EntityTag.of(json.hash(freshness.behind().hashCode()));
         append(json, freshness).raw('}');
         Response response = EntityTag.matches(request, tag)
-                ? Response.empty(Status.NOT_MODIFIED, Answers.UNCHANGED)
-                : Response.of(Status.OK, Answers.anonymous(freshness), json);
+                ? Response.empty(HttpResponseStatus.NOT_MODIFIED, Answers.UNCHANGED)
+                : Response.of(HttpResponseStatus.OK, Answers.anonymous(freshness), json);
         return response.with(EntityTag.HEADER, tag);
     }
 
@@ -129,7 +129,7 @@ final class CountRoutes {
         Freshness freshness = services.view().freshness();
         append(json.raw('}'), freshness).raw('}');
         return user == null
-                ? Response.of(Status.OK, Answers.anonymous(freshness), json)
+                ? Response.of(HttpResponseStatus.OK, Answers.anonymous(freshness), json)
                 : Answers.forUser(json, user, session);
     }
 

@@ -14,8 +14,8 @@ import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.replication.replica.ShardView;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class InspectRoutes {
         Subject post = Subject.post(request.pathId("post"));
         services.credentials().requireScope(request, SCOPE);
         String viewer = request.caller().user();
-        services.respondFromDisk(responder, () -> Response.of(Status.OK, Answers.NO_STORE, vectorJson(post, viewer)));
+        services.respondFromDisk(responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, vectorJson(post, viewer)));
     }
 
     private byte[] vectorJson(Subject post, String viewer) {
@@ -122,7 +122,7 @@ final class InspectRoutes {
     void register(Request request, Responder responder) {
         RegisterKey key = RegisterKey.like(request.pathId("post"), request.pathId("user"));
         services.credentials().requireScope(request, SCOPE);
-        services.respondFromDisk(responder, () -> Response.of(Status.OK, Answers.NO_STORE, registerJson(key)));
+        services.respondFromDisk(responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, registerJson(key)));
     }
 
     private byte[] registerJson(RegisterKey key) {
@@ -161,7 +161,7 @@ final class InspectRoutes {
 
     /** {@code GET /v1/regions}: all regions. A region is {@code up} if this node has a link to one of its nodes. */
     void regions(Request request, Responder responder) {
-        responder.respond(Response.of(Status.OK, Answers.HALF_A_MINUTE, regionsJson()));
+        responder.respond(Response.of(HttpResponseStatus.OK, Answers.HALF_A_MINUTE, regionsJson()));
     }
 
     private byte[] regionsJson() {

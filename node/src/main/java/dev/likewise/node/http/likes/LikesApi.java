@@ -10,8 +10,8 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 
 /** The public port's routing table. */
@@ -57,7 +57,7 @@ public final class LikesApi {
     }
 
     private static void ping(Request request, Responder responder) {
-        responder.respond(Response.empty(Status.NO_CONTENT, NO_STORE));
+        responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, NO_STORE));
     }
 
     /**

@@ -11,9 +11,9 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +61,7 @@ final class ListRoutes {
     }
 
     private Response likersPage(String list, List<PresentMember> found, int limit) {
-        return Response.of(Status.OK, Answers.PRIVATE, Json.object(json -> {
+        return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, Json.object(json -> {
             json.writeArrayFieldStart("likers");
             for (PresentMember liker : found.subList(0, Math.min(limit, found.size()))) {
                 writeRow(json, "user", liker.member(), liker.register().since());
@@ -95,7 +95,7 @@ final class ListRoutes {
                 }
                 endPage(json, list, found.size() > limit ? position(found.get(limit - 1)) : null);
             });
-            return Response.of(Status.OK, Answers.PRIVATE, body)
+            return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, body)
                     .with(Answers.SESSION, SessionToken.encode(user, session));
         });
     }

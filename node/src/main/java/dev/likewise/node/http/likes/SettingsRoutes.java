@@ -11,10 +11,9 @@ import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Responses;
-import dev.likewise.node.http.server.Status;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -61,7 +60,7 @@ final class SettingsRoutes {
             Responder releasing = new Releasing(responder, release, new AtomicBoolean());
             Runnable change = () -> write(
                     postChanges(request, post, author, hide).iterator(), releasing, postAnswer(post, author, hide));
-            Responses.guard(releasing, () -> services.pool().run(releasing, change));
+            releasing.guard(() -> services.pool().run(releasing, change));
         });
     }
 
@@ -81,7 +80,7 @@ final class SettingsRoutes {
     }
 
     private static Response postAnswer(String post, Optional<String> author, boolean hide) {
-        return Response.of(Status.OK, Answers.PRIVATE, Json.object(json -> {
+        return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, Json.object(json -> {
             json.writeStringField("post", post);
             json.writeStringField(AUTHOR, author.orElse(null));
             json.writeBooleanField(HIDE_COUNT, hide);
@@ -104,7 +103,7 @@ final class SettingsRoutes {
     }
 
     private static Response viewerAnswer(String user, boolean hide) {
-        return Response.of(Status.OK, Answers.PRIVATE, Json.object(json -> {
+        return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, Json.object(json -> {
             json.writeStringField("user", user);
             json.writeBooleanField(HIDE_COUNTS, hide);
         }));
@@ -135,7 +134,7 @@ final class SettingsRoutes {
 
             @Override
             public void complete(TapResult result) {
-                Responses.guard(responder, () -> {
+                responder.guard(() -> {
                     if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                         throw TapService.clockRefused();
                     }

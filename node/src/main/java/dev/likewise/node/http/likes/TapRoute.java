@@ -16,11 +16,10 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.node.http.server.Responses;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.Status;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,7 +83,7 @@ final class TapRoute implements Route {
                 age(request),
                 key(request));
         HttpReply reply = new HttpReply(tap, session, responder, counters);
-        Responses.guard(reply, () -> taps.take(tap, reply));
+        reply.guard(() -> taps.take(tap, reply));
     }
 
     /** Answers the request: 201 for a new like, else 200, with the session after the tap. */
@@ -107,7 +106,7 @@ final class TapRoute implements Route {
             JsonBytes json =
                     new JsonBytes(USUAL_BYTES + tap.post().length() + tap.user().length());
             Answers.tap(json.raw('{'), answer).raw('}');
-            Response response = Response.of(created ? Status.CREATED : Status.OK, Answers.TAP, json)
+            Response response = Response.of(created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, Answers.TAP, json)
                     .with(Answers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));
             if (tap.strict()) {
                 response.with(TapService.APPLIED, TapService.STRICT);

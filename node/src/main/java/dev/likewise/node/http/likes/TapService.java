@@ -24,7 +24,6 @@ import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
-import dev.likewise.node.http.server.Responses;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.time.Clock;
 import java.util.Map;
@@ -171,7 +170,7 @@ public final class TapService {
 
         @Override
         public void complete(TapResult result) {
-            Responses.guard(reply, () -> {
+            reply.guard(() -> {
                 if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                     throw clockRefused();
                 }
@@ -244,7 +243,7 @@ public final class TapService {
         CompletableFuture<Void> other = claims.putIfAbsent(claim, mine);
         if (other == null) {
             Reply releasing = new Releasing(reply, () -> release(claim, mine));
-            Responses.guard(releasing, () -> pool.run(releasing, () -> takeOnce(tap, releasing)));
+            releasing.guard(() -> pool.run(releasing, () -> takeOnce(tap, releasing)));
             return;
         }
         other.copy()

@@ -1,9 +1,8 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.server.BodyStream;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.RetryDelay;
+import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
 import java.util.List;
 
@@ -15,7 +14,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
     private final LiveHub hub;
     private final Request request;
     private final List<LiveCount> first;
-    private BodyStream out;
+    private StreamedBody.Output out;
     private Viewing viewing;
 
     /** @param first the counts that are sent at once */
@@ -26,11 +25,11 @@ final class EventStream implements StreamedBody, Viewing.Form {
     }
 
     @Override
-    public void begins(BodyStream stream) {
+    public void begins(StreamedBody.Output stream) {
         out = stream;
         hub.counters().stream(1);
         viewing = new Viewing(hub, () -> request.caller().user(), out, this);
-        out.write(JsonBytes.ascii("retry: " + RetryDelay.millis() + "\n\n"));
+        out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         first.forEach(count -> viewing.watch(count.post(), false, count));
     }
 

@@ -5,7 +5,6 @@ import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.HeaderBlock;
-import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -14,7 +13,8 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
-import dev.likewise.node.http.server.WebSocketHandshake;
+import dev.likewise.node.http.server.WebSocket;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -70,12 +70,12 @@ public final class LiveApi {
     private final class SocketRoute implements Route {
         @Override
         public void admit(Request request) {
-            WebSocketHandshake.require(request);
+            WebSocket.requireHandshake(request);
             requireOrigin(request);
         }
 
         private void requireOrigin(Request request) {
-            String origin = request.header(HeaderNames.ORIGIN);
+            String origin = request.header(HttpHeaderNames.ORIGIN);
             if (origin != null && !cors.allows(origin) && !isOwn(origin, request.authority())) {
                 throw ProblemException.field(
                         ProblemType.FOREIGN_REQUEST,
@@ -93,12 +93,12 @@ public final class LiveApi {
         @Override
         public void handle(Request request, Responder responder) {
             LiveSocket socket = new LiveSocket(hub, rates, request);
-            responder.respond(WebSocketHandshake.accept(
+            responder.respond(WebSocket.accept(
                     request, protocol(request), socket, hub.settings().messageBytesMax()));
         }
 
         private static Optional<String> protocol(Request request) {
-            List<String> offered = WebSocketHandshake.offered(request);
+            List<String> offered = WebSocket.offered(request);
             offered.removeIf(BearerCredentials::isToken);
             if (offered.contains(PROTOCOL)) {
                 return Optional.of(PROTOCOL);

@@ -4,7 +4,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.WebSocketFrames;
+import dev.likewise.node.http.server.WebSocket;
 
 /**
  * A post's count at one moment. Each form is encoded once and shared by all clients, as a plain array that needs no
@@ -67,14 +67,14 @@ final class LiveCount {
     /** The WebSocket frame; do not modify it. */
     byte[] frame() {
         if (frame == null) {
-            frame = WebSocketFrames.text(json().raw('}'));
+            frame = json().raw('}').toBytes();
         }
         return frame;
     }
 
     /** The frame for one user whose like has changed. */
     byte[] frame(boolean liked) {
-        return WebSocketFrames.text(Answers.liked(json(), liked).raw('}'));
+        return Answers.liked(json(), liked).raw('}').toBytes();
     }
 
     private JsonBytes json() {

@@ -13,17 +13,15 @@ import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
-import dev.likewise.node.http.server.CloseCode;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responses;
-import dev.likewise.node.http.server.RetryDelay;
-import dev.likewise.node.http.server.SocketHandler;
+import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.WebSocket;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  * One client's WebSocket: its watched posts and its taps. Each message counts as a request for the rate limits. Taps on
  * one post go to {@link TapService} in the order of their arrival. Runs on the event loop.
  */
-final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
+final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     /** The members that each type of message may have; see {@code docs/live.schema.json}. */
     private static final Map<String, Set<String>> MEMBERS = Map.of(
             "auth", Set.of("type", "token"),
@@ -97,7 +95,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
 
     private void requireToken() {
         if (tokenMissing && !over) {
-            socket.close(CloseCode.UNAUTHORIZED, "no token came (expected: within " + AUTH_SECONDS + " s)");
+            socket.close(WebSocket.UNAUTHORIZED, "no token came (expected: within " + AUTH_SECONDS + " s)");
         }
     }
 
@@ -147,7 +145,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         String type = message.oneOf("type", "", "auth", "subscribe", "unsubscribe", "like", "unlike", "session");
         message.requireOnly(MEMBERS.get(type));
         if (tokenMissing && !type.equals("auth")) {
-            socket.close(CloseCode.UNAUTHORIZED, "no token has come (expected: auth as the first message)");
+            socket.close(WebSocket.UNAUTHORIZED, "no token has come (expected: auth as the first message)");
             return;
         }
         if (isOver() && !type.equals("auth")) {
@@ -188,7 +186,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
             return;
         }
         if (user() != null && !user().equals(caller.user())) {
-            socket.close(CloseCode.FORBIDDEN, "another user's token (expected: the same user, or another socket)");
+            socket.close(WebSocket.FORBIDDEN, "another user's token (expected: the same user, or another socket)");
             return;
         }
         tokenMissing = false;
@@ -203,10 +201,10 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     public void refuse(ProblemException problem) {
         checking = false;
         if (problem.type() == ProblemType.UNAUTHORIZED) {
-            socket.close(CloseCode.UNAUTHORIZED, problem.getMessage());
+            socket.close(WebSocket.UNAUTHORIZED, problem.getMessage());
         } else if (problem.type() == ProblemType.OVERLOADED) {
             services.counters().sheds().count(problem.shed());
-            socket.close(CloseCode.TRY_AGAIN_LATER, problem.getMessage());
+            socket.close(WebSocketCloseStatus.TRY_AGAIN_LATER, problem.getMessage());
         } else {
             updateReading();
             refuse(problem, null);
@@ -253,7 +251,7 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
         updateReading();
         posts.acquire(post, done -> {
             SocketReply reply = new SocketReply(id, like, done);
-            Responses.guard(reply, () -> {
+            reply.guard(() -> {
                 Optional<ReceiptKey> key = Optional.of(TapService.receiptKey(reply.keyName(), id));
                 TapRequest tap =
                         new TapRequest(RegisterKey.like(post, user), like, false, session.tapOn(post), age, key);
@@ -305,13 +303,13 @@ final class LiveSocket implements SocketHandler, Viewing.Form, Awaiting {
     }
 
     private void expire() {
-        socket.close(CloseCode.UNAUTHORIZED, "the token has expired");
+        socket.close(WebSocket.UNAUTHORIZED, "the token has expired");
     }
 
     @Override
     public void draining() {
-        send(SocketFrames.bye(RetryDelay.millis()));
-        socket.close(CloseCode.GOING_AWAY, "the node stops");
+        send(SocketFrames.bye(Sink.retryMillis()));
+        socket.close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE, "the node stops");
     }
 
     @Override

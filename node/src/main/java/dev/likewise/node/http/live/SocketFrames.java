@@ -6,7 +6,6 @@ import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.WebSocketFrames;
 
 /** The frames of a socket, except visible counts; see {@code docs/live.schema.json}. */
 final class SocketFrames {
@@ -43,7 +42,7 @@ final class SocketFrames {
         }
         json.raw(TICK).number(settings.tickMillis()).raw(BEAT).number(settings.beatMillis());
         json.raw(POSTS).number(postsMax).raw(BYTES).number(settings.messageBytesMax());
-        return WebSocketFrames.text(json.raw('}'));
+        return json.raw('}').toBytes();
     }
 
     /** @param liked whether the user likes it; {@code null} if that has not changed */
@@ -53,7 +52,7 @@ final class SocketFrames {
         if (liked != null) {
             Answers.liked(json, liked);
         }
-        return WebSocketFrames.text(json.raw('}'));
+        return json.raw('}').toBytes();
     }
 
     /**
@@ -68,7 +67,7 @@ final class SocketFrames {
         if (answer.replayed()) {
             json.raw(REPLAYED);
         }
-        return WebSocketFrames.text(json.raw(SESSION).string(session).raw('}'));
+        return json.raw(SESSION).string(session).raw('}').toBytes();
     }
 
     /** @param id of the refused message; {@code null} if it has none */
@@ -82,11 +81,11 @@ final class SocketFrames {
         if (id != null) {
             json.raw(ID).string(id);
         }
-        return WebSocketFrames.text(json.raw('}'));
+        return json.raw('}').toBytes();
     }
 
     static byte[] bye(int retryMillis) {
         JsonBytes json = new JsonBytes(USUAL_BYTES);
-        return WebSocketFrames.text(json.raw(BYE).number(retryMillis).raw('}'));
+        return json.raw(BYE).number(retryMillis).raw('}').toBytes();
     }
 }

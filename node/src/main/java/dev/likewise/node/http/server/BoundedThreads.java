@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Threads for what would keep an event loop waiting. Bounded: what does not fit is not taken. Safe for all threads. */
+/** Threads for work that would block an event loop, with a bounded queue. Safe for all threads. */
 public final class BoundedThreads implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
 
@@ -28,7 +28,7 @@ public final class BoundedThreads implements AutoCloseable {
                 task -> new Thread(task, name + "-" + number.incrementAndGet()));
     }
 
-    /** Has something done later; whether there is room for it. Never blocks. */
+    /** Queues a task; returns {@code false} if the queue is full. Never blocks. */
     public boolean offer(Runnable task) {
         try {
             threads.execute(task);
@@ -38,7 +38,7 @@ public final class BoundedThreads implements AutoCloseable {
         }
     }
 
-    /** Does what was taken, takes nothing more, and returns when all is done. */
+    /** Takes no more tasks, and waits up to 10 s for the queued ones. */
     @Override
     public void close() {
         threads.shutdown();

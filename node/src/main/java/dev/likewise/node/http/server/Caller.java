@@ -3,21 +3,21 @@ package dev.likewise.node.http.server;
 import java.util.Set;
 
 /**
- * On whose behalf a request is made. Immutable.
+ * The user and the rights behind a request. Immutable.
  *
- * @param user the user; {@code null} for nobody in particular
- * @param scopes what the caller may do beyond what every user may
- * @param trusted whether it may do everything, whatever the scopes: where nobody proves who they are
- * @param untilMillis the first moment, of the time of day, at which that is not so any more; {@link #FOR_EVER} for never
+ * @param user {@code null} for an anonymous caller
+ * @param scopes rights beyond those of every user
+ * @param trusted whether the caller has all scopes; so on a node without authentication
+ * @param untilMillis when the rights expire, in epoch milliseconds, or {@link #FOR_EVER}
  */
 public record Caller(String user, Set<String> scopes, boolean trusted, long untilMillis) {
-    /** There is no such moment. */
+    /** The rights never expire. */
     public static final long FOR_EVER = Long.MAX_VALUE;
 
-    /** Nobody in particular, who may do what everybody may. */
+    /** No user and no scopes. */
     public static final Caller ANONYMOUS = new Caller(null, Set.of(), false);
 
-    /** One that is good for ever. */
+    /** A caller whose rights never expire. */
     public Caller(String user, Set<String> scopes, boolean trusted) {
         this(user, scopes, trusted, FOR_EVER);
     }
@@ -26,12 +26,12 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
         scopes = Set.copyOf(scopes);
     }
 
-    /** Whether it is not so any more. */
+    /** Whether the rights have expired. */
     public boolean isOver(long nowMillis) {
         return nowMillis >= untilMillis;
     }
 
-    /** Whether a scope was given. */
+    /** Whether the caller has a scope. */
     public boolean has(String scope) {
         return trusted || scopes.contains(scope);
     }

@@ -1,5 +1,7 @@
 package dev.likewise.node.http.server;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Which pages of other origins may use the server from a browser. Immutable. */
 public final class Cors {
-    /** None. */
+    /** Allows no other origin. */
     public static final Cors NONE = new Cors(List.of());
 
     /** Allows the pages that this machine serves itself, whatever their port. */
@@ -25,6 +27,7 @@ public final class Cors {
             "Access-Control-Max-Age",
             "600");
 
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
     private static final Pattern LOOPBACK = Pattern.compile(
             "(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1])(:\\d{1,5})?", Pattern.CASE_INSENSITIVE);
 
@@ -35,14 +38,13 @@ public final class Cors {
         origins.forEach(origin -> byOrigin.put(origin, allowing(origin)));
     }
 
-    /** Whether any origin is allowed at all. */
-    boolean isOn() {
+    private boolean isOn() {
         return !byOrigin.isEmpty();
     }
 
     /**
-     * What all answers carry, asked for by a page or not: a cache may give the answer of one to the other. So it is the same for
-     * both, or caches are told to keep them apart.
+     * Headers for all answers, with or without {@code Origin}. A cache may serve one answer for both kinds of request.
+     * So the answers are equal, or {@code Vary} keeps them apart.
      */
     HeaderBlock common() {
         return byOrigin.containsKey(ANY)
@@ -50,8 +52,8 @@ public final class Cors {
                 : isOn() ? HeaderBlock.of("Vary", "Origin") : HeaderBlock.EMPTY;
     }
 
-    /** What the answer to a page of this origin carries beside {@link #common}; {@code null} if the page is not allowed. */
-    HeaderBlock headers(String origin) {
+    /** Further headers for a page of this origin; {@code null} if the page is not allowed. */
+    private HeaderBlock headers(String origin) {
         if (origin == null) {
             return null;
         }
@@ -65,10 +67,12 @@ public final class Cors {
         return HeaderBlock.of("Access-Control-Allow-Origin", origin, "Access-Control-Expose-Headers", EXPOSED);
     }
 
-    /** Whether an origin is of a page that this machine serves itself. */
+    /** Whether this machine serves the pages of an origin. */
     public static boolean isLoopbackOrigin(String origin) {
         int scheme = origin.indexOf("://");
-        return scheme > 0 && isLoopback(origin.substring(scheme + 3));
+        return scheme > 0
+                && SCHEME.matcher(origin.substring(0, scheme)).matches()
+                && isLoopback(origin.substring(scheme + 3));
     }
 
     /** Whether a host, with or without a port, names this machine and cannot name another. */
@@ -81,8 +85,17 @@ public final class Cors {
         return headers(origin) != null;
     }
 
-    /** What the answer to a preflight carries on top. */
-    HeaderBlock preflight(String origin) {
-        return headers(origin) == null ? HeaderBlock.EMPTY : PREFLIGHT;
+    /** Adds the headers that the page behind a request needs to read the answer. */
+    void addTo(HttpHeaders answer, HttpHeaders request) {
+        HeaderBlock allowed = isOn() ? headers(request.get(HttpHeaderNames.ORIGIN)) : null;
+        if (allowed != null) {
+            allowed.addTo(answer);
+        }
+    }
+
+    /** The further headers for an OPTIONS request, if it is the preflight of an allowed page. */
+    HeaderBlock preflight(Request request) {
+        boolean preflight = request.header(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD) != null;
+        return preflight && allows(request.header(HttpHeaderNames.ORIGIN)) ? PREFLIGHT : HeaderBlock.EMPTY;
     }
 }

@@ -2,18 +2,90 @@ package dev.likewise.node.http.server;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What happens to every request of a server, whatever version of HTTP it came by: find its route, ask the gate, see whether
- * the answer and the body are of types that both sides know, run it, turn what is thrown into problems. Safe for all threads.
+ * Takes a request to its route in two steps. {@link #open} sees only the head: it finds the route and asks the {@link
+ * Gate}, so that a refused request costs no body. {@link #run} gets the body, identifies the caller and calls the route.
+ * Safe for all threads; never blocks.
  */
 public final class Dispatcher {
+    /** Decides from the head whether a request may come in. */
+    @FunctionalInterface
+    public interface Gate {
+        /** Admits every request. */
+        Gate OPEN = request -> {};
+
+        /**
+         * Called for each request, before routing.
+         *
+         * @param client the other end of the connection
+         * @throws ProblemException to refuse the request
+         */
+        default void arrive(InetAddress client, HttpHeaders headers) {}
+
+        /** @throws ProblemException to refuse a request that has a route */
+        void check(Request request);
+    }
+
+    /** Finds the caller of a request. */
+    @FunctionalInterface
+    public interface Identification {
+        /** Leaves every caller anonymous. */
+        Identification NONE = (request, responder, next) -> next.run();
+
+        /**
+         * Sets {@link Request#caller} and runs {@code next}, at once or later on {@link Responder#executor}. If the
+         * credentials are wrong, throws or answers a problem instead.
+         */
+        void identify(Request request, Responder responder, Runnable next);
+    }
+
+    /**
+     * Passes some paths to another server of this process. That server's gate, limits, identification and headers
+     * apply. Only the connection stays with this server.
+     */
+    @FunctionalInterface
+    public interface Mount {
+        /** Passes nothing on. */
+        Mount NONE = (path, client) -> null;
+
+        /** Another server, and the path there, which starts with a slash. */
+        record Place(HttpServer server, String path) {}
+
+        /**
+         * @param path as it was sent, without the query
+         * @return {@code null} if this server serves the path itself
+         * @throws ProblemException if the other server is not available to this client
+         */
+        Place find(String path, InetAddress client);
+    }
+
+    /** Learns of every answer, on the event loops. */
+    public interface RequestObserver {
+        /** The route of a request that had no route, or was refused before it got there. */
+        String NO_ROUTE = "none";
+
+        /** Ignores all answers. */
+        RequestObserver NONE = (route, method, status, nanos) -> {};
+
+        /**
+         * A request was answered, or its streamed answer began.
+         *
+         * @param route the path template, or {@link #NO_ROUTE}
+         * @param method {@code null} without a route
+         * @param nanos since the request was complete; 0 without a route
+         */
+        void answered(String route, HttpMethod method, HttpResponseStatus status, long nanos);
+
+        /** The request was refused because of load. */
+        default void shed(HttpCounters.ShedReason reason) {}
+    }
+
     private final Router router;
     private final Gate gate;
     private final Identification identification;
@@ -21,13 +93,8 @@ public final class Dispatcher {
     private final Limits limits;
     private final Mount mount;
     private final RequestObserver observer;
-    private final BodyBudget bodies;
-    private final Resource everything = new Resource("*");
+    private final Body.Budget bodies;
 
-    /**
-     * @param mount what is served for other servers
-     * @param observer told of every answer
-     */
     public Dispatcher(
             Router router,
             Gate gate,
@@ -43,43 +110,43 @@ public final class Dispatcher {
         this.limits = limits;
         this.mount = mount;
         this.observer = observer;
-        this.bodies = new BodyBudget(limits.bodiesBytesMax());
+        this.bodies = new Body.Budget(limits.bodiesBytesMax());
     }
 
     Cors cors() {
         return cors;
     }
 
-    /**
-     * Decides where a request goes, from its head alone.
-     *
-     * @throws ProblemException if nowhere
-     */
-    Request open(HttpMethod method, String uri, HttpHeaders headers, InetAddress client) {
-        gate.arrive(client, headers);
-        RequestTarget target = RequestTarget.parse(uri);
-        Mount.Place place = mount.find(target.path(), client);
-        return place == null
-                ? open(method, target, headers, client)
-                : place.server().open(method, target.at(place.path()), headers, client);
+    Limits limits() {
+        return limits;
     }
 
-    /** As {@link #open(HttpMethod, String, HttpHeaders, InetAddress)}, of a request that came to another server. */
-    Request openFromElsewhere(HttpMethod method, RequestTarget target, HttpHeaders headers, InetAddress client) {
-        gate.arrive(client, headers);
-        return open(method, target, headers, client);
+    long bodyBytesHeld() {
+        return bodies.taken();
     }
 
-    private Request open(HttpMethod method, RequestTarget target, HttpHeaders headers, InetAddress client) {
-        Router.Match match =
-                target.path().equals("*") ? new Router.Match(everything, List.of()) : router.find(target.path());
+    /** @throws ProblemException if the request has no route or is refused */
+    Request open(HttpRequest head, Connection connection) {
+        gate.arrive(connection.client(), head.headers());
+        Request.Target target = Request.Target.parse(head.uri());
+        Mount.Place place = mount.find(target.path(), connection.client());
+        if (place == null) {
+            return route(head, target, connection, connection.server());
+        }
+        Dispatcher other = place.server().dispatcher();
+        other.gate.arrive(connection.client(), head.headers());
+        return other.route(head, target.at(place.path()), connection, place.server());
+    }
+
+    private Request route(HttpRequest head, Request.Target target, Connection connection, HttpServer server) {
+        Router.Match match = router.find(target.path());
         if (match == null) {
             throw new ProblemException(ProblemType.NOT_FOUND, "no such path");
         }
-        RouteSpec spec = method.equals(HttpMethod.OPTIONS)
-                ? new RouteSpec(method, "/", Media.NONE, RouteSpec.Body.IGNORED, this::options)
-                : match.resource().spec(method);
-        Request request = new Request(spec, match, method, target, headers, client);
+        RouteSpec spec = head.method().equals(HttpMethod.OPTIONS)
+                ? new RouteSpec(head.method(), "/", Media.NONE, RouteSpec.Body.IGNORED, this::options)
+                : match.resource().spec(head.method());
+        Request request = new Request(head, target, spec, match, connection, server);
         gate.check(request);
         requireAccepted(request, spec);
         spec.route().admit(request);
@@ -87,134 +154,51 @@ public final class Dispatcher {
     }
 
     private static void requireAccepted(Request request, RouteSpec spec) {
-        if (request.header(HeaderNames.ACCEPT) == null) {
+        if (request.accepts(spec.media())
+                || spec.route().alternatives().stream().anyMatch(request::accepts)) {
             return;
         }
-        List<Media> media = new ArrayList<>(spec.route().alternatives());
-        media.add(0, spec.media());
-        if (media.stream().noneMatch(request::accepts)) {
-            String expected = media.stream().map(Media::type).collect(Collectors.joining(" or "));
-            throw new ProblemException(ProblemType.NOT_ACCEPTABLE, "Accept: none of it (expected: " + expected + ")");
-        }
+        String expected = Stream.concat(Stream.of(spec.media()), spec.route().alternatives().stream())
+                .map(Media::type)
+                .collect(Collectors.joining(" or "));
+        throw new ProblemException(
+                ProblemType.NOT_ACCEPTABLE, "Accept: no type that this path has (expected: " + expected + ")");
     }
 
-    /** Whose limits hold for a request. */
-    private Dispatcher ownerOf(Request request) {
-        return request == null || request.takenBy() == null
-                ? this
-                : request.takenBy().dispatcher();
-    }
-
-    private int bodyBytesMax(Request request) {
-        Limits limits = ownerOf(request).limits;
-        boolean lines = request != null && request.spec().body() == RouteSpec.Body.LINES;
-        return lines ? limits.batchBytesMax() : limits.bodyBytesMax();
-    }
-
-    private static boolean keepsBody(Request request) {
-        return request != null && request.spec().body().isKept();
-    }
-
-    /** Where the body of a request goes; {@code null} for a request that goes nowhere. */
+    /** @param request {@code null} for a refused request, whose body is only skipped */
     Body newBody(Request request) {
-        return new Body(bodyBytesMax(request), keepsBody(request), ownerOf(request).bodies);
+        RouteSpec.Body kind =
+                request == null ? RouteSpec.Body.IGNORED : request.spec().body();
+        return new Body(kind, kind == RouteSpec.Body.LINES ? limits.batchBytesMax() : limits.bodyBytesMax(), bodies);
     }
 
-    /**
-     * Decides from its length alone whether a body is read.
-     *
-     * @throws ProblemException 413 if it is too large, 503 if there is no room for it now
-     */
-    void requireRoom(Request request, long contentLength) {
-        if (contentLength > bodyBytesMax(request)) {
-            throw Body.tooLarge(bodyBytesMax(request));
-        }
-        if (keepsBody(request)) {
-            ownerOf(request).bodies.requireLeft(contentLength);
-        }
-    }
-
-    /** How many bytes of bodies are held now. Any thread. */
-    long bodyBytesHeld() {
-        return bodies.taken();
-    }
-
-    /** Runs a request whose body is there. Every request is answered, at the latest by what its route does later. */
+    /** Runs a complete request. The responder gets an answer, whatever is thrown. */
     void run(Request request, Body body, Responder responder) {
-        if (request.takenBy() == null) {
-            runHere(request, body, responder);
-        } else {
-            request.takenBy().run(request, body, responder);
-        }
-    }
-
-    /** As {@link #run}, of a request that is this server's own. */
-    void runHere(Request request, Body body, Responder responder) {
         request.begin();
-        Responses.guard(responder, () -> {
+        responder.guard(() -> {
             if (!body.isEmpty() && !request.isSafe()) {
-                takeBody(request, body);
+                request.setBody(body.decode(request));
             }
-            identification.identify(
-                    request,
-                    responder,
-                    () -> Responses.guard(
-                            responder, () -> request.spec().route().handle(request, responder)));
+            Runnable route = () -> request.spec().route().handle(request, responder);
+            identification.identify(request, responder, () -> responder.guard(route));
         });
     }
 
-    /** A request was answered, {@code null} for one that leads nowhere. On its event loop. */
+    /** @param request {@code null} if the request reached no route */
     void answered(Request request, Response response) {
-        RequestObserver told = ownerOf(request).observer;
         if (request == null) {
-            told.answered(RequestObserver.NO_ROUTE, null, response.status(), 0);
+            observer.answered(RequestObserver.NO_ROUTE, null, response.status(), 0);
         } else {
-            told.answered(
-                    request.resourceTemplate(),
-                    request.method(),
-                    response.status(),
-                    System.nanoTime() - request.begun());
+            long nanos = System.nanoTime() - request.begun();
+            observer.answered(request.resource().template(), request.method(), response.status(), nanos);
         }
         if (response.shed() != null) {
-            told.shed(response.shed());
-        }
-    }
-
-    private void takeBody(Request request, Body body) {
-        require(request.spec().body().media(), request.header(HeaderNames.CONTENT_TYPE));
-        String encoding = request.header(HeaderNames.CONTENT_ENCODING);
-        boolean gzip = "gzip".equalsIgnoreCase(encoding) || "x-gzip".equalsIgnoreCase(encoding);
-        if (!gzip && encoding != null && !"identity".equalsIgnoreCase(encoding)) {
-            throw ProblemException.field(
-                            ProblemType.UNSUPPORTED_MEDIA_TYPE,
-                            "Content-Encoding",
-                            "Content-Encoding: not known (expected: gzip or none)")
-                    .with("Accept-Encoding", "gzip");
-        }
-        byte[] bytes = body.takeBytes();
-        request.setBody(gzip && bytes.length > 0 ? Gzip.inflate(bytes, bodyBytesMax(request)) : bytes);
-        if (request.spec().body() == RouteSpec.Body.NONE
-                && !JsonFields.read(request.body()).isWithin(Map.of())) {
-            throw ProblemException.field("body", "body: nobody would read it (expected: none, or {})");
-        }
-    }
-
-    /** @throws ProblemException 415 if a content type is another */
-    public static void require(Media media, String contentType) {
-        String type = contentType == null ? "" : contentType.split(";", 2)[0].trim();
-        if (!type.toLowerCase(Locale.ROOT).equals(media.type())) {
-            String came = type.isEmpty() ? "missing" : "another";
-            throw ProblemException.field(
-                            ProblemType.UNSUPPORTED_MEDIA_TYPE,
-                            "Content-Type",
-                            "Content-Type: " + came + " (expected: " + media.type() + ")")
-                    .with("Accept", media.type());
+            observer.shed(response.shed());
         }
     }
 
     private void options(Request request, Responder responder) {
-        boolean preflight = request.header(HeaderNames.REQUEST_METHOD) != null;
-        HeaderBlock headers = preflight ? cors.preflight(request.header(HeaderNames.ORIGIN)) : HeaderBlock.EMPTY;
-        responder.respond(Response.empty(Status.NO_CONTENT, headers).with("Allow", request.allow()));
+        responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, cors.preflight(request))
+                .with("Allow", request.resource().allow()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -8,12 +9,12 @@ import java.util.HexFormat;
 public final class EntityTag {
     public static final String HEADER = "ETag";
 
-    /** Of a digest: enough that no two versions of a file ever share them. */
+    /** This much of a digest is enough to tell all versions of a file apart. */
     private static final int STRONG_BYTES = 16;
 
     private EntityTag() {}
 
-    /** The weak tag of what hashes to this. */
+    /** The weak tag for a hash. */
     public static String of(long hash) {
         return new JsonBytes(24).plain("W/\"").hex(hash).raw('"').toString();
     }
@@ -28,15 +29,15 @@ public final class EntityTag {
         }
     }
 
-    /** Whether the client has it already; weak comparison, as {@code If-None-Match} has it. */
+    /** Whether {@code If-None-Match} names this tag, by weak comparison. */
     public static boolean matches(Request request, String tag) {
-        String first = request.header(HeaderNames.IF_NONE_MATCH);
+        String first = request.header(HttpHeaderNames.IF_NONE_MATCH);
         if (first == null) {
             return false;
         }
         String opaque = tag.startsWith("W/") ? tag.substring(2) : tag;
-        for (String field : request.headers(HeaderNames.IF_NONE_MATCH)) {
-            // A tag of ours holds no comma and is quoted, so finding its opaque part is finding it.
+        for (String field : request.headers(HttpHeaderNames.IF_NONE_MATCH)) {
+            // Our tags are quoted and have no comma, so a search for the quoted part is exact.
             if (field.trim().equals("*") || field.contains(opaque)) {
                 return true;
             }

@@ -9,8 +9,9 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Inflates bodies, up to a bound (RFC 1952). {@link java.util.zip.GZIPInputStream} calls itself once for each empty member, so a
- * small body can overflow the stack there; and it takes whatever stands behind the last one.
+ * Inflates a body, up to a limit (RFC 1952). Netty's decoder accepts a body that is cut off, so half a batch would
+ * count. {@link java.util.zip.GZIPInputStream} ignores trailing bytes, and overflows the stack on many empty
+ * members.
  */
 final class Gzip {
     private static final int FIXED_HEADER_BYTES = 10;

@@ -1,62 +1,51 @@
 package dev.likewise.node.http.server;
 
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.util.AsciiString;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 
-/** Some header fields that never change, encoded once for each version of HTTP. Immutable. */
+/** Headers that many answers share. They are checked and encoded once. Immutable. */
 public final class HeaderBlock {
-    /** No fields. */
-    public static final HeaderBlock EMPTY = new HeaderBlock(List.of());
+    /** No headers. */
+    public static final HeaderBlock EMPTY = new HeaderBlock(Stream.empty());
 
-    private final List<String> namesAndValues;
-    private final byte[] http1;
-    private final AsciiString[] http2;
+    /** Makes Netty's headers for values that were checked before. */
+    static final HttpHeadersFactory UNCHECKED =
+            DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
-    private HeaderBlock(List<String> namesAndValues) {
-        this.namesAndValues = List.copyOf(namesAndValues);
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < namesAndValues.size(); i += 2) {
-            String value = namesAndValues.get(i + 1);
-            requireOneLine(value);
-            text.append(namesAndValues.get(i)).append(": ").append(value).append("\r\n");
-        }
-        this.http1 = text.toString().getBytes(StandardCharsets.US_ASCII);
-        this.http2 = Http2Names.fields(this.namesAndValues);
+    private final AsciiString[] namesAndValues;
+
+    private HeaderBlock(Stream<AsciiString> namesAndValues) {
+        this.namesAndValues = namesAndValues.toArray(AsciiString[]::new);
     }
 
-    /** Names and values in turn. */
+    /** @param namesAndValues name, value, name, value; all in printable ASCII */
     public static HeaderBlock of(String... namesAndValues) {
         if (namesAndValues.length % 2 != 0) {
             throw new IllegalArgumentException("a header without a value");
         }
-        return new HeaderBlock(List.of(namesAndValues));
+        Stream.of(namesAndValues).forEach(HeaderBlock::requireOneLine);
+        return new HeaderBlock(Stream.of(namesAndValues).map(AsciiString::cached));
     }
 
-    /** This block with more fields behind. */
+    /** These headers, followed by more. */
     public HeaderBlock and(String... more) {
-        List<String> all = new ArrayList<>(namesAndValues);
-        all.addAll(List.of(more));
-        return new HeaderBlock(all);
+        return and(of(more));
     }
 
-    /** Names and values in turn. */
-    List<String> namesAndValues() {
-        return namesAndValues;
+    HeaderBlock and(HeaderBlock more) {
+        return new HeaderBlock(Stream.concat(Stream.of(namesAndValues), Stream.of(more.namesAndValues)));
     }
 
-    /** As it stands in an HTTP/1.1 head, each field with its line end; not to be changed. */
-    byte[] http1() {
-        return http1;
+    void addTo(HttpHeaders headers) {
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            headers.add(namesAndValues[i], namesAndValues[i + 1]);
+        }
     }
 
-    /** Names in lower case and values in turn; not to be changed. */
-    AsciiString[] http2() {
-        return http2;
-    }
-
-    /** @throws IllegalArgumentException if a header value would end its line: answers are never split in two */
+    /** @throws IllegalArgumentException if the value is not printable ASCII; a line end would split the answer */
     static void requireOneLine(String value) {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

@@ -214,6 +214,7 @@ public record HttpCounters(
 
         private TapCounters() {}
 
+        @SuppressWarnings("EnumOrdinal") // an index in memory only
         private LongAdder at(Via via, boolean like, Outcome outcome) {
             return counts[(via.ordinal() * OUTCOMES + outcome.ordinal()) * 2 + (like ? 1 : 0)];
         }

@@ -1,143 +1,310 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.http.server.Limits.Timeouts;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DateFormatter;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
-/** One listening HTTP server. Safe for all threads. */
+/**
+ * One listening port. It finds out which protocol a new connection speaks, and builds the pipeline for it:
+ *
+ * <pre>
+ * [TLS] - Connection - Http1 --------------------- RequestHandler (after a 101: WebSocket)
+ *                    \ Http2 - a channel a stream - RequestHandler
+ * </pre>
+ *
+ * Safe for all threads.
+ */
 public final class HttpServer implements AutoCloseable {
     private static final int BACKLOG = 4_096;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 << 10, 64 << 10);
 
-    private final Channel listening;
-    private final Serving serving;
-    private final DatedHeaders dated;
-    private final Optional<Tls> tls;
+    /** Divides the idle time when connections run short. By default the result is still above nginx's minute. */
+    private static final int CROWDED_IDLE_DIVISOR = 8;
 
-    private HttpServer(Channel listening, Serving serving, DatedHeaders dated, Optional<Tls> tls) {
-        this.listening = listening;
-        this.serving = serving;
-        this.dated = dated;
-        this.tls = tls;
-    }
+    private record DatedHeaders(long second, HeaderBlock headers) {}
+
+    private final Dispatcher dispatcher;
+    private final HeaderBlock common;
+    private final Timeouts timeouts;
+    private final Clock clock;
+    private final Optional<Tls> tls;
+    private final Map<EventExecutor, Connection.Sweeper> sweepers = new HashMap<>();
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final Channel listening;
+    private volatile DatedHeaders dated;
+    private volatile boolean draining;
 
     /**
-     * Listens.
+     * Starts to listen. Blocks.
      *
-     * @param address port 0 for a free one
-     * @param common what every answer carries
-     * @param tls closed with the server; none to serve in clear
-     * @throws IOException if the address cannot be had
+     * @param address port 0 takes a free port
+     * @param common the headers of every answer
+     * @param tls closed with the server; empty to serve without TLS
+     * @throws IOException if the address cannot be bound
      */
-    public static HttpServer start(
+    public HttpServer(
             EventLoops loops,
             InetSocketAddress address,
             Dispatcher dispatcher,
             HeaderBlock common,
-            Limits limits,
             Timeouts timeouts,
             Clock clock,
             Optional<Tls> tls)
             throws IOException {
-        DatedHeaders dated = new DatedHeaders(withCors(common, dispatcher.cors()), clock);
-        Serving serving = new Serving(
-                dispatcher,
-                new Http1Encoder(dated),
-                new Http2Encoder(dated),
-                limits,
-                timeouts,
-                new Connections(),
-                new Sweepers(loops.group(), timeouts.sweepMillis()));
+        this.dispatcher = dispatcher;
+        this.common = common.and(dispatcher.cors().common());
+        this.timeouts = timeouts;
+        this.clock = clock;
+        this.tls = tls;
+        // Every loop sweeps from the start, so that the wait of its very first request is known, too.
+        loops.group.forEach(loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis())));
         ChannelFuture bound = new ServerBootstrap()
-                .group(loops.group())
-                .channel(loops.serverChannel())
+                .group(loops.group)
+                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new ConnectionInitializer(serving, tls))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accept(channel);
+                    }
+                })
                 .bind(address)
                 .awaitUninterruptibly();
+        listening = bound.channel();
         if (!bound.isSuccess()) {
-            tls.ifPresent(Tls::close);
+            close();
             throw new IOException("cannot listen on " + address, bound.cause());
         }
-        return new HttpServer(bound.channel(), serving, dated, tls);
     }
 
-    private static HeaderBlock withCors(HeaderBlock common, Cors cors) {
-        return common.and(cors.common().namesAndValues().toArray(new String[0]));
+    private void accept(SocketChannel channel) {
+        if (connections.size() >= limits().connectionsMax()) {
+            channel.close();
+            return;
+        }
+        Connection connection = new Connection(this, channel, sweepers.get(channel.eventLoop()));
+        if (tls.isPresent()) {
+            channel.pipeline().addLast(new TlsDetector(connection), connection, new AlpnDetector(connection));
+        } else {
+            channel.pipeline().addLast(connection, new PrefaceDetector(connection));
+        }
+        connections.add(channel);
+        if (draining) {
+            // drain() may have missed this connection.
+            channel.close();
+        }
     }
 
-    /** Where it listens. */
+    /** The address that the server listens on. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listening.localAddress();
     }
 
+    /** Empty if the server speaks no TLS. */
+    public Optional<Tls> tls() {
+        return tls;
+    }
+
+    /** Bytes of request bodies that are in memory now. */
+    public long bodyBytesHeld() {
+        return dispatcher.bodyBytesHeld();
+    }
+
+    Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    Limits limits() {
+        return dispatcher.limits();
+    }
+
+    Timeouts timeouts() {
+        return timeouts;
+    }
+
+    /** How long a connection may stay without a request. Idle connections must not keep busy clients out. */
+    long idleMillis() {
+        boolean crowded = connections.size() > limits().connectionsMax() / 2;
+        return crowded ? timeouts.idleMillis() / CROWDED_IDLE_DIVISOR : timeouts.idleMillis();
+    }
+
+    /** The headers of every answer, with {@code Date}. The date is formatted once a second. */
+    HeaderBlock commonHeaders() {
+        long second = TimeUnit.MILLISECONDS.toSeconds(clock.millis());
+        DatedHeaders known = dated;
+        if (known == null || known.second != second) {
+            String date = DateFormatter.format(Date.from(Instant.ofEpochSecond(second)));
+            known = new DatedHeaders(second, common.and("Date", date));
+            dated = known;
+        }
+        return known.headers;
+    }
+
     /**
-     * Takes no more connections, answers what is under way with {@code Connection: close} or behind GOAWAY, and returns when all are closed.
+     * Accepts no more connections, answers the open requests, and waits until all connections are closed. Clients
+     * learn of the end by {@code Connection: close} or GOAWAY.
      *
      * @return {@code false} if that took longer than {@code millis}
      */
     public boolean drain(long millis) throws InterruptedException {
         listening.close().awaitUninterruptibly();
-        serving.connections().drain();
-        return serving.connections().awaitDrained(millis);
+        draining = true;
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Connection.Event.DRAIN));
+        return connections.newCloseFuture().await(millis);
     }
 
-    /** Takes a request that came to another server, see {@link Mount}. */
-    Request open(HttpMethod method, RequestTarget target, HttpHeaders headers, InetAddress client) {
-        Request request = dispatcher().openFromElsewhere(method, target, headers, client);
-        request.setTakenBy(this);
-        return request;
-    }
-
-    /** Runs such a request, and answers in this server's name. */
-    void run(Request request, Body body, Responder responder) {
-        dispatcher().runHere(request, body, new Responder() {
-            @Override
-            public Executor executor() {
-                return responder.executor();
-            }
-
-            @Override
-            public void respond(Response response) {
-                responder.respond(response.from(dated));
-            }
-        });
-    }
-
-    /** What connections are secured with; empty if they are in clear. */
-    public Optional<Tls> tls() {
-        return tls;
-    }
-
-    Dispatcher dispatcher() {
-        return serving.dispatcher();
-    }
-
-    /** How many bytes of request bodies are held now. */
-    public long bodyBytesHeld() {
-        return serving.dispatcher().bodyBytesHeld();
-    }
-
-    /** Closes all at once. */
+    /** Closes all connections at once. */
     @Override
     public void close() {
         listening.close().awaitUninterruptibly();
-        serving.connections().abort();
-        serving.sweepers().stop();
+        connections.close();
+        sweepers.values().forEach(Connection.Sweeper::stop);
         tls.ifPresent(Tls::close);
+    }
+
+    /** The threads that do the network I/O of some servers: with epoll on Linux, with the JDK's selector elsewhere. */
+    public static final class EventLoops implements AutoCloseable {
+        private static final long STOP_MILLIS = 5_000;
+
+        private final EventLoopGroup group;
+
+        /** @param threads at least 1 */
+        public EventLoops(int threads) {
+            IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+            group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("likewise-http"), io);
+        }
+
+        /** Stops the threads and closes their connections. */
+        @Override
+        public void close() {
+            group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
+        }
+    }
+
+    /** Starts TLS. A client that speaks plain HTTP gets an answer that says so. */
+    private final class TlsDetector extends OptionalSslHandler {
+        private final Connection connection;
+
+        TlsDetector(Connection connection) {
+            super(tls.orElseThrow().context());
+            this.connection = connection;
+        }
+
+        @Override
+        protected SslHandler newSslHandler(ChannelHandlerContext ctx, SslContext context) {
+            SslHandler handler = context.newHandler(ctx.alloc());
+            handler.setHandshakeTimeoutMillis(timeouts.requestMillis());
+            handler.setCloseNotifyFlushTimeoutMillis(timeouts.lingerMillis());
+            return handler;
+        }
+
+        @Override
+        protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
+            ctx.pipeline().remove(AlpnDetector.class);
+            Http1.addTo(ctx.pipeline(), connection)
+                    .refuse(ProblemException.field("scheme", "scheme: http (expected: https, this port speaks TLS)"));
+            return null;
+        }
+    }
+
+    /** With TLS, the handshake names the protocol. The default is HTTP/1.1. */
+    private static final class AlpnDetector extends ApplicationProtocolNegotiationHandler {
+        private final Connection connection;
+
+        AlpnDetector(Connection connection) {
+            super(ApplicationProtocolNames.HTTP_1_1);
+            this.connection = connection;
+        }
+
+        @Override
+        protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
+            if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
+                Http2.addTo(ctx.pipeline(), connection);
+            } else {
+                Http1.addTo(ctx.pipeline(), connection);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+            super.userEventTriggered(ctx, event);
+            if (event instanceof Connection.Event) {
+                ctx.close();
+            }
+        }
+    }
+
+    /** Without TLS, a client of HTTP/2 starts with a fixed preface (RFC 9113, section 3.3). */
+    private static final class PrefaceDetector extends ByteToMessageDecoder {
+        private static final ByteBuf PREFACE = Http2CodecUtil.connectionPrefaceBuf();
+
+        private final Connection connection;
+
+        PrefaceDetector(Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+            int length = Math.min(in.readableBytes(), PREFACE.readableBytes());
+            if (!ByteBufUtil.equals(in, in.readerIndex(), PREFACE, PREFACE.readerIndex(), length)) {
+                Http1.addTo(ctx.pipeline(), connection);
+                ctx.pipeline().remove(this);
+            } else if (length == PREFACE.readableBytes()) {
+                Http2.addTo(ctx.pipeline(), connection);
+                ctx.pipeline().remove(this);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof Connection.Event) {
+                ctx.close();
+            }
+        }
     }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 
-/** Writes JSON answers that are not given often enough to be written by hand. */
+/** Writes JSON answers with Jackson. The most frequent answers use {@link JsonBytes}. */
 public final class Json {
     static final JsonFactory FACTORY = new JsonFactory();
     private static final int USUAL_BYTES = 512;

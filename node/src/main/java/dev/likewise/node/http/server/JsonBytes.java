@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes small JSON answers straight into bytes: for the answers that are given most, where a generator's buffers would cost
- * more than the text. Structure is the caller's: it passes the punctuation in {@link #raw}.
+ * Writes the most frequent JSON answers straight into bytes. For such short texts, a generator's buffers cost more
+ * than the text. The caller writes the punctuation with {@link #raw}.
  *
  * <p>Not safe for threads.
  */
@@ -19,7 +19,7 @@ public final class JsonBytes {
     private byte[] bytes;
     private int length;
 
-    /** @param expected how many bytes will probably do */
+    /** @param expected the first capacity, in bytes */
     public JsonBytes(int expected) {
         bytes = new byte[expected];
     }

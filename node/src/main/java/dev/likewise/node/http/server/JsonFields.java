@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A request's body that is one flat JSON object. Whatever is wrong with it is a 400 that names the member. */
+/** A request body that is one flat JSON object. Each mistake in it is a 400 that names the member. */
 public final class JsonFields {
     private static final String BODY = "body";
     private static final int TEXT_SHOWN = 32;
@@ -63,7 +63,7 @@ public final class JsonFields {
             return json.getText();
         }
         if (token != null && token.isNumeric()) {
-            // As text: how it is to be read is for who asks.
+            // Kept exact: the route decides whether it wants a whole number.
             String number = json.getText();
             if (number.length() <= TEXT_SHOWN && exponent(number) <= EXPONENT_DIGITS) {
                 return new BigDecimal(number);
@@ -81,7 +81,7 @@ public final class JsonFields {
         throw ProblemException.field(name, shown(name) + ": neither a string nor a usual number");
     }
 
-    /** How many characters the exponent of a number has; a {@link BigDecimal} takes no more than nine digits of them. */
+    /** The length of a number's exponent. {@link BigDecimal} fails on more than nine digits. */
     private static int exponent(String number) {
         int e = Math.max(number.indexOf('e'), number.indexOf('E'));
         return e < 0 ? 0 : number.length() - e - 1;
@@ -98,7 +98,7 @@ public final class JsonFields {
         return texts;
     }
 
-    /** Refuses members that are not known, so that a slip of the pen is not taken for a default. */
+    /** Refuses unknown members, so that a typing mistake does not select a default. */
     public void requireOnly(Set<String> known) {
         for (String name : values.keySet()) {
             if (!known.contains(name)) {
@@ -109,7 +109,7 @@ public final class JsonFields {
         }
     }
 
-    /** Whether all that it says is among these members and their values. */
+    /** Whether {@code known} has each member of this object, with the same value. */
     public boolean isWithin(Map<String, Object> known) {
         return known.entrySet().containsAll(values.entrySet());
     }
@@ -159,7 +159,7 @@ public final class JsonFields {
         throw ProblemException.field(name, name + ": neither true nor false");
     }
 
-    /** Ids in an array, at most so many; none where there is no such member. */
+    /** An array of at most {@code max} ids; empty if the member is missing. */
     public List<String> ids(String name, int max) {
         if (!(values.getOrDefault(name, List.of()) instanceof List<?> list)) {
             throw ProblemException.field(name, name + ": not an array of strings");

@@ -1,17 +1,16 @@
 package dev.likewise.node.http.server;
 
 /**
- * What is taken of clients at most.
+ * How much a server accepts from clients.
  *
- * @param requestLineBytesMax 414 above
- * @param headerBytesMax 431 above, all headers of a request together
- * @param bodyBytesMax 413 above, as sent and inflated
+ * @param requestLineBytesMax a longer request line gets 414
+ * @param headerBytesMax all headers of a request together; more get 431
+ * @param bodyBytesMax a body, both as sent and inflated; a larger one gets 413
  * @param batchBytesMax the same for a batch of taps
- * @param pipelinedMax unanswered requests on a connection; nothing is read from it meanwhile. What came in one read beyond
- *     it is still taken
- * @param connectionsMax open connections; more are closed at once
- * @param http2StreamsMax unanswered requests on an HTTP/2 connection; more are refused, to be sent again
- * @param bodiesBytesMax 503 above, the bodies of all requests together that are not answered yet, as sent
+ * @param pipelinedMax open requests on an HTTP/1.1 connection; then the server stops after the current read
+ * @param connectionsMax open connections; the server closes further ones at once
+ * @param http2StreamsMax open requests on an HTTP/2 connection; further ones get REFUSED_STREAM
+ * @param bodiesBytesMax the bodies of all open requests together, as sent; further ones get 503
  */
 public record Limits(
         int requestLineBytesMax,
@@ -40,6 +39,34 @@ public record Limits(
     public static void requireBetween(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: " + min + " to " + max + ")");
+        }
+    }
+
+    /**
+     * How long a server waits for clients. The precision is an eighth of the shortest time, at worst a second.
+     *
+     * @param idleMillis for the next request. A proxy must close first, or it loses a request that crosses our close
+     * @param requestMillis from a request's first byte to its last; then 408
+     * @param writeMillis for a client to read its answers; then the server closes
+     * @param lingerMillis for a client to close its side after the last answer
+     */
+    public record Timeouts(long idleMillis, long requestMillis, long writeMillis, long lingerMillis) {
+        /** 11 min, because common load balancers keep a connection for up to 10; 10 s, 30 s, 2 s. */
+        public static final Timeouts DEFAULT = new Timeouts(660_000, 10_000, 30_000, 2_000);
+
+        private static final long HOUR_MILLIS = 3_600_000;
+
+        public Timeouts {
+            requireBetween("http-idle-timeout", idleMillis, 10, HOUR_MILLIS);
+            requireBetween("http-request-timeout", requestMillis, 10, HOUR_MILLIS);
+            requireBetween("http-write-timeout", writeMillis, 10, HOUR_MILLIS);
+            requireBetween("http-linger-timeout", lingerMillis, 10, HOUR_MILLIS);
+        }
+
+        /** How often the deadlines are checked. */
+        long sweepMillis() {
+            long shortest = Math.min(Math.min(idleMillis, requestMillis), Math.min(writeMillis, lingerMillis));
+            return Math.max(1, Math.min(1_000, shortest / 8));
         }
     }
 }

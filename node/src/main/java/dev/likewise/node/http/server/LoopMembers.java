@@ -12,44 +12,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Those on one event loop for whom something is done all at once, such as ten thousand sockets that watch one post. It is done for
- * a few at a time, and between two such slices the loop reads and writes, so that requests do not wait for the last of them.
- * On the loop.
+ * Clients on one event loop that are served together, such as ten thousand sockets that watch one post. They are
+ * served in slices. The loop reads and writes between two slices, so requests do not wait for the last client. For
+ * the event loop only, unless a method says otherwise.
  */
 public final class LoopMembers<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LoopMembers.class);
-    /** About half a millisecond, where each is sent a packet. */
+    /** A slice takes about half a millisecond if each member gets one packet. */
     private static final int SLICE = 32;
 
     private final ScheduledExecutorService loop;
     private final Set<T> members = new HashSet<>();
 
-    /** Nobody yet. Any thread. */
+    /** Starts without members. Safe for all threads. */
     public LoopMembers(ScheduledExecutorService loop) {
         this.loop = loop;
     }
 
-    /** One more. */
+    /** Adds a member. */
     public void enter(T member) {
         members.add(member);
     }
 
-    /** One less; whatever was still to be done for it is not. */
+    /** Removes a member. Rounds skip it from now on. */
     public void leave(T member) {
         members.remove(member);
     }
 
-    /** How many there are. */
+    /** The number of members. */
     public int size() {
         return members.size();
     }
 
-    /** Something that is done for members. Any thread. */
+    /** Makes a round of an action. Safe for all threads. */
     public Round round(Consumer<T> what) {
         return new Round(what);
     }
 
-    /** Something that is done for members again and again. */
+    /** An action that runs for members again and again. */
     public final class Round {
         private final Consumer<T> what;
         private final Set<T> waiting = new LinkedHashSet<>();
@@ -59,12 +59,12 @@ public final class LoopMembers<T> {
             this.what = what;
         }
 
-        /** Does it for all. Any thread. */
+        /** Runs the action for all members. Safe for all threads. */
         public void forAll() {
             loop.execute(() -> forEach(members));
         }
 
-        /** Does it for some; once for those whose last turn is still to come. */
+        /** Runs the action for some members. A member that still waits is served only once. */
         public void forEach(Collection<T> some) {
             waiting.addAll(some);
             if (!sliced) {
@@ -80,7 +80,7 @@ public final class LoopMembers<T> {
                     doFor(next);
                 }
             }
-            // What is executed comes before the loop reads again; what is scheduled comes after.
+            // A scheduled task runs after the loop's next read; an executed one would run before it.
             sliced = !waiting.isEmpty();
             if (sliced) {
                 loop.schedule(this::slice, 0, TimeUnit.NANOSECONDS);
@@ -91,7 +91,7 @@ public final class LoopMembers<T> {
             try {
                 what.accept(member);
             } catch (RuntimeException e) {
-                SafeLog.error(LOG, "One was passed over", e);
+                SafeLog.error(LOG, "A push to one client failed", e);
             }
         }
     }

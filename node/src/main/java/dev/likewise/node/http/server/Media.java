@@ -1,31 +1,36 @@
 package dev.likewise.node.http.server;
 
-/** What a route answers with, for {@code Accept}. */
+import java.util.List;
+import java.util.Locale;
+
+/** The media types of bodies, and how {@code Accept} selects them (RFC 9110, section 12.5.1). */
 public enum Media {
-    /** Nothing. */
-    NONE("", ""),
-    JSON("application/json", "application"),
-    /** A JSON object a line. */
-    NDJSON("application/x-ndjson", "application"),
+    /** No body. */
+    NONE(""),
+    JSON("application/json"),
+    /** One JSON object per line. */
+    NDJSON("application/x-ndjson"),
     /** Server-sent events. */
-    EVENTS("text/event-stream", "text"),
+    EVENTS("text/event-stream"),
     /** JSON Schema. */
-    SCHEMA("application/schema+json", "application"),
-    YAML("application/yaml", "application"),
-    JAVASCRIPT("text/javascript", "text"),
-    HTML("text/html", "text"),
-    CSS("text/css", "text"),
-    SVG("image/svg+xml", "image"),
-    /** Prometheus, as it was before OpenMetrics. */
-    TEXT("text/plain", "text"),
-    OPEN_METRICS("application/openmetrics-text", "application");
+    SCHEMA("application/schema+json"),
+    YAML("application/yaml"),
+    JAVASCRIPT("text/javascript"),
+    HTML("text/html"),
+    CSS("text/css"),
+    SVG("image/svg+xml"),
+    /** Plain text, also Prometheus' format before OpenMetrics. */
+    TEXT("text/plain"),
+    OPEN_METRICS("application/openmetrics-text");
+
+    private static final int ITSELF = 2;
 
     private final String type;
-    private final String family;
+    private final String wildcard;
 
-    Media(String type, String family) {
+    Media(String type) {
         this.type = type;
-        this.family = family;
+        this.wildcard = type.split("/", 2)[0] + "/*";
     }
 
     /** The media type, without parameters. */
@@ -33,8 +38,75 @@ public enum Media {
         return type;
     }
 
-    /** The part before the slash. */
-    String family() {
-        return family;
+    /** @throws ProblemException 415 if a request's {@code Content-Type} is {@code null} or not this type */
+    public void require(String contentType) {
+        String sent = contentType == null ? "" : contentType.split(";", 2)[0].trim();
+        if (!sent.equalsIgnoreCase(type)) {
+            String detail = "Content-Type: " + (sent.isEmpty() ? "missing" : "another") + " (expected: " + type + ")";
+            throw ProblemException.field(ProblemType.UNSUPPORTED_MEDIA_TYPE, "Content-Type", detail)
+                    .with("Accept", type);
+        }
+    }
+
+    /** What the most specific matching range says about this type. */
+    private record Verdict(int specific, boolean allowed, boolean anyRange) {}
+
+    /** Whether these {@code Accept} headers allow this type. */
+    boolean isAllowedBy(List<String> fields) {
+        if (fields.isEmpty() || this == Media.NONE) {
+            return true;
+        }
+        Verdict verdict = verdict(fields);
+        // An empty field says nothing.
+        return verdict.allowed || !verdict.anyRange;
+    }
+
+    /** Whether these {@code Accept} headers allow this type by its name, not by a wildcard. */
+    boolean isNamedBy(List<String> fields) {
+        Verdict verdict = verdict(fields);
+        return verdict.allowed && verdict.specific == ITSELF;
+    }
+
+    private Verdict verdict(List<String> fields) {
+        int best = -1;
+        boolean allowed = false;
+        boolean anyRange = false;
+        for (String field : fields) {
+            for (String range : field.split(",", -1)) {
+                String[] parts = range.trim().toLowerCase(Locale.ROOT).split(";", -1);
+                String name = parts[0].trim();
+                anyRange |= !name.isEmpty();
+                int specific = specificity(name);
+                if (specific > best) {
+                    best = specific;
+                    allowed = !isRefused(parts);
+                }
+            }
+        }
+        return new Verdict(best, allowed, anyRange);
+    }
+
+    private int specificity(String range) {
+        if (range.equals(type)) {
+            return ITSELF;
+        }
+        if (range.equals(wildcard)) {
+            return 1;
+        }
+        return range.equals("*/*") ? 0 : -1;
+    }
+
+    private static boolean isRefused(String[] parts) {
+        for (int i = 1; i < parts.length; i++) {
+            String parameter = parts[i].trim();
+            if (parameter.startsWith("q=")) {
+                return isZero(parameter.substring(2).trim());
+            }
+        }
+        return false;
+    }
+
+    private static boolean isZero(String weight) {
+        return weight.matches("0(\\.0{0,3})?");
     }
 }

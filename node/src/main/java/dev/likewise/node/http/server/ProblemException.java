@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request that is answered with a problem. Without a stack trace: it is an answer, not a fault, and hostile clients must
- * not be able to make it expensive.
+ * Refuses a request with a problem body (RFC 9457). It has no stack trace, because hostile clients must not be
+ * able to make refusals expensive.
  */
 public final class ProblemException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -24,9 +24,8 @@ public final class ProblemException extends RuntimeException {
     private ShedReason shed;
     private final transient List<String> headers = new ArrayList<>(2);
     private final transient List<String> members = new ArrayList<>(2);
-    private boolean last;
 
-    /** A problem, told in a sentence of its own. */
+    /** @param detail says what was wrong and what was expected */
     public ProblemException(ProblemType type, String detail) {
         this(type, "", detail);
     }
@@ -47,24 +46,24 @@ public final class ProblemException extends RuntimeException {
         return new ProblemException(ProblemType.BAD_REQUEST, field, detail);
     }
 
-    /** Another problem than a 400 that names what is at fault, as {@link #field(String, String)}. */
+    /** Like {@link #field(String, String)}, with another status than 400. */
     public static ProblemException field(ProblemType type, String field, String detail) {
         return new ProblemException(type, field, detail);
     }
 
-    /** Try again in so many seconds. */
+    /** Adds {@code Retry-After}. */
     public ProblemException retryAfter(int seconds) {
         retrySeconds = seconds;
         return with("Retry-After", Integer.toString(seconds));
     }
 
-    /** Says that it would have been taken at another moment, and why not now. */
+    /** Marks the request as shed: with less load it would have been accepted. */
     public ProblemException shed(ShedReason reason) {
         shed = reason;
         return this;
     }
 
-    /** Why it was shed; {@code null} if it was refused for what it is. */
+    /** {@code null} unless the request was shed. */
     public ShedReason shed() {
         return shed;
     }
@@ -76,33 +75,23 @@ public final class ProblemException extends RuntimeException {
         return this;
     }
 
-    /** Adds a member with a text to the answer, beside those that all problems have. */
+    /** Adds a text member to the problem body. */
     public ProblemException saying(String name, String value) {
         members.add(name);
         members.add(value);
         return this;
     }
 
-    /** Ends the connection after the answer, because what follows on it cannot be read. */
-    ProblemException last() {
-        last = true;
-        return this;
-    }
-
-    boolean isLast() {
-        return last;
-    }
-
     public ProblemType type() {
         return type;
     }
 
-    /** After how many seconds to try again, 0 where nothing was said of it. */
+    /** The value of {@code Retry-After}; 0 if there is none. */
     public int retrySeconds() {
         return retrySeconds;
     }
 
-    /** Writes what stands behind the type, into an object in which something stands already. */
+    /** Appends all members but {@code type} to an open object that has a member already. */
     public JsonBytes describe(JsonBytes json) {
         json.raw(TITLE).string(type.title());
         json.raw(STATUS).number(type.status().code());
@@ -125,6 +114,6 @@ public final class ProblemException extends RuntimeException {
         for (int i = 0; i < headers.size(); i += 2) {
             response.with(headers.get(i), headers.get(i + 1));
         }
-        return last ? response.last() : response;
+        return response;
     }
 }

@@ -1,14 +1,18 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.crdt.Ids;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The query of a request, looked through only when a route asks. It is written as forms are, because that is what the libraries
- * of all languages write: a plus sign is a space, and a list has commas, encoded or not, or its parameter several times.
+ * The query of a request, parsed only when a route asks. It has the encoding of forms, because client libraries
+ * write that: a plus sign is a space; a list has commas, encoded or not, or repeats its parameter. Netty's decoder
+ * replaces bad UTF-8 silently, which would turn two ids into one.
  */
 public final class Query {
     /** No parameters. */
@@ -73,9 +77,9 @@ public final class Query {
     }
 
     /**
-     * Refuses parameters that are not known, for routes where somebody might believe in one that nobody reads.
+     * Refuses unknown parameters, for routes where an ignored parameter would mislead the client.
      *
-     * @param why told with it
+     * @param why is added to the problem's detail
      */
     public void requireOnly(Set<String> known, String why) {
         for (String pair : raw.split("&", -1)) {
@@ -97,7 +101,7 @@ public final class Query {
             int nameEnd = equals < 0 || equals > to ? to : equals;
             if (nameEnd - from == name.length() && raw.startsWith(name, from)) {
                 String value = raw.substring(Math.min(nameEnd + 1, to), to);
-                values.add(PercentCoding.decode(name, value.replace('+', ' ')));
+                values.add(decode(name, value.replace('+', ' ')));
             }
             from = to + 1;
         }
@@ -105,15 +109,78 @@ public final class Query {
     }
 
     /**
-     * An id that is one by {@link Ids#check}.
+     * Returns an id that passes {@link Ids#check}.
      *
-     * @throws ProblemException 400 if it is not
+     * @throws ProblemException 400 if it does not pass
      */
     public static String checkedId(String field, String id) {
         try {
             return Ids.check(field, id);
         } catch (IllegalArgumentException e) {
             throw ProblemException.field(field, e.getMessage());
+        }
+    }
+
+    /**
+     * Decodes one path segment or query value.
+     *
+     * @param field names it in the problem
+     * @throws ProblemException 400 if an escape is broken or the bytes are not UTF-8
+     */
+    public static String decode(String field, String raw) {
+        return raw.indexOf('%') < 0 ? raw : utf8(field, unescaped(field, raw), "UTF-8, percent-encoded");
+    }
+
+    /**
+     * Decodes a header value whose bytes are UTF-8; Netty hands over one char a byte.
+     *
+     * @param otherwise how to say it where a client cannot send UTF-8
+     * @throws ProblemException 400 if the bytes are not UTF-8
+     */
+    public static String decodeHeader(String field, String value, String otherwise) {
+        for (int i = 0; i < value.length(); i++) {
+            if (value.charAt(i) >= 0x80) {
+                return utf8(field, ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1)), otherwise);
+            }
+        }
+        return value;
+    }
+
+    private static ByteBuffer unescaped(String field, String raw) {
+        byte[] bytes = new byte[raw.length()];
+        int n = 0;
+        for (int i = 0; i < raw.length(); i++) {
+            char c = raw.charAt(i);
+            if (c == '%') {
+                bytes[n++] = (byte) escape(field, raw, i);
+                i += 2;
+            } else {
+                // A request target is ASCII, which was checked when it came.
+                bytes[n++] = (byte) c;
+            }
+        }
+        return ByteBuffer.wrap(bytes, 0, n);
+    }
+
+    private static int escape(String field, String raw, int at) {
+        boolean whole = at + 2 < raw.length();
+        int high = whole ? hexDigit(raw.charAt(at + 1)) : -1;
+        int low = whole ? hexDigit(raw.charAt(at + 2)) : -1;
+        if (high < 0 || low < 0) {
+            throw ProblemException.field(field, field + ": a broken percent escape at index " + at);
+        }
+        return high << 4 | low;
+    }
+
+    private static int hexDigit(char c) {
+        return c < 0x80 ? Character.digit(c, 16) : -1;
+    }
+
+    private static String utf8(String field, ByteBuffer bytes, String expected) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException e) {
+            throw ProblemException.field(field, field + ": not UTF-8 (expected: " + expected + ")");
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 
-/** The threads that may wait for a disk, so that event loops need not. Bounded: what does not fit is shed. */
+/** The threads that wait for the disk, so that event loops need not. Reads beyond the queue are shed. */
 public final class ReadPool implements AutoCloseable {
     private static final int RETRY_SECONDS = 1;
 
@@ -17,24 +17,24 @@ public final class ReadPool implements AutoCloseable {
     }
 
     /**
-     * Has a read done and answered; what it throws becomes a problem.
+     * Queues a read that answers a client. An exception becomes a problem.
      *
      * @throws ProblemException 503 if too many wait
      */
     public void run(Awaiting asker, Runnable answering) {
-        if (!threads.offer(() -> Responses.guard(asker, answering))) {
+        if (!threads.offer(() -> asker.guard(answering))) {
             throw new ProblemException(ProblemType.OVERLOADED, "too many reads are waiting")
                     .retryAfter(RETRY_SECONDS)
                     .shed(ShedReason.READS);
         }
     }
 
-    /** Has a read done that nobody's answer waits for; whether there is room for it. What it throws is its own affair. */
+    /** Queues a background read, which handles its own errors. Returns {@code false} if the queue is full. */
     public boolean offer(Runnable reading) {
         return threads.offer(reading);
     }
 
-    /** Does what was taken, takes nothing more, and returns when all is done. */
+    /** Takes no more reads, and waits for the queued ones. */
     @Override
     public void close() {
         threads.close();

@@ -1,7 +1,9 @@
 package dev.likewise.node.http.server;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
 import java.util.Iterator;
 import java.util.List;
@@ -13,47 +15,49 @@ public final class Request {
     private final RouteSpec spec;
     private final Router.Match match;
     private final HttpMethod method;
-    private final RequestTarget target;
+    private final Target target;
     private final HttpHeaders headers;
     private final InetAddress client;
+    private final HttpServer server;
+    private final long readAfter;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
-    private HttpServer takenBy;
     private long begun = System.nanoTime();
-    private long readAfter = begun;
 
     Request(
+            HttpRequest head,
+            Target target,
             RouteSpec spec,
             Router.Match match,
-            HttpMethod method,
-            RequestTarget target,
-            HttpHeaders headers,
-            InetAddress client) {
+            Connection connection,
+            HttpServer server) {
         this.spec = spec;
         this.match = match;
-        this.method = method;
+        this.method = head.method();
         this.target = target;
-        this.headers = headers;
-        this.client = client;
+        this.headers = head.headers();
+        this.client = connection.client();
+        this.server = server;
+        this.readAfter = connection.readAfter();
     }
 
     public HttpMethod method() {
         return method;
     }
 
-    /** Whether nothing is changed by it. */
+    /** Whether the request changes nothing. */
     public boolean isSafe() {
         return method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD) || method.equals(HttpMethod.OPTIONS);
     }
 
-    /** The path as the routing table has it, with names in braces. */
+    /** The path template of the route, with names in braces. */
     public String template() {
         return spec.template();
     }
 
     /** The host, and port if any, that the client thinks it talks to; empty if it did not say. */
     public String authority() {
-        String host = target.authority().isEmpty() ? headers.get(HeaderNames.HOST) : target.authority();
+        String host = target.authority().isEmpty() ? headers.get(HttpHeaderNames.HOST) : target.authority();
         return host == null ? "" : host;
     }
 
@@ -77,8 +81,7 @@ public final class Request {
      * @throws ProblemException 400 if it is not decodable
      */
     public String pathText(String name) {
-        return PercentCoding.decode(
-                name, match.rawParameters().get(match.resource().indexOf(name)));
+        return Query.decode(name, match.rawParameters().get(match.resource().indexOf(name)));
     }
 
     public Query query() {
@@ -91,10 +94,10 @@ public final class Request {
     }
 
     /**
-     * The value of a header that may be given once only, one char a byte; {@code null} if it is not there.
+     * The value of a header that may occur only once, one char per byte; {@code null} if it is missing.
      *
-     * @param display its name as it is documented
-     * @throws ProblemException 400 if it is given twice: which of the values somebody else went by, nobody knows
+     * @param display the header's name in the documents
+     * @throws ProblemException 400 if it occurs twice, because a proxy may have used the other value
      */
     public String onlyHeader(CharSequence name, String display) {
         Iterator<String> values = headers.valueStringIterator(name);
@@ -110,12 +113,12 @@ public final class Request {
 
     /** Whether the client takes an answer of this type. */
     public boolean accepts(Media media) {
-        return Accept.allows(headers.getAll(HeaderNames.ACCEPT), media);
+        return !headers.contains(HttpHeaderNames.ACCEPT) || media.isAllowedBy(headers.getAll(HttpHeaderNames.ACCEPT));
     }
 
-    /** Whether the client asks for this type itself, and not just for anything like it. */
+    /** Whether {@code Accept} names this type itself, not by a wildcard. */
     public boolean names(Media media) {
-        return Accept.names(headers.getAll(HeaderNames.ACCEPT), media);
+        return media.isNamedBy(headers.getAll(HttpHeaderNames.ACCEPT));
     }
 
     /** A header's values, one char a byte. */
@@ -133,12 +136,12 @@ public final class Request {
         return client;
     }
 
-    /** On whose behalf it is made, once {@link Identification} has found out. */
+    /** The caller; anonymous until {@link Dispatcher.Identification} has run. */
     public Caller caller() {
         return caller;
     }
 
-    /** Says on whose behalf it is made. */
+    /** For {@link Dispatcher.Identification}. */
     public void setCaller(Caller who) {
         caller = who;
     }
@@ -152,47 +155,90 @@ public final class Request {
         body = bytes;
     }
 
-    /** All of it is there: how long an answer takes is counted from here. */
+    /** Starts the time that metrics report for this request. */
     void begin() {
         begun = System.nanoTime();
     }
 
-    /** When that was, as {@link System#nanoTime} has it; before, when its head came. */
+    /** The {@link System#nanoTime} of {@link #begin}; before that call, of the head's arrival. */
     long begun() {
         return begun;
     }
 
-    /**
-     * A moment after which it has come, as {@link System#nanoTime} has it: a little before it was read, and long before if the
-     * node stood still meanwhile.
-     */
+    /** A {@link System#nanoTime} before the request's arrival. It is long ago if the node was paused (ADR 0015). */
     public long readAfter() {
         return readAfter;
     }
 
-    void setReadAfter(long moment) {
-        readAfter = moment;
+    Router.Resource resource() {
+        return match.resource();
     }
 
-    /** The path of its resource as the routing table has it, whatever the method. */
-    String resourceTemplate() {
-        return match.resource().template();
-    }
-
-    /** The server that it was handed to, see {@link Mount}; {@code null} if it is of the one that it came to. */
-    HttpServer takenBy() {
-        return takenBy;
-    }
-
-    void setTakenBy(HttpServer server) {
-        takenBy = server;
+    /** The server that serves this request. It may have come to another one, see {@link Dispatcher.Mount}. */
+    HttpServer server() {
+        return server;
     }
 
     RouteSpec spec() {
         return spec;
     }
 
-    String allow() {
-        return match.resource().allow();
+    /**
+     * The target of a request line: RFC 9112, section 3.2.
+     *
+     * @param authority of an absolute target, empty otherwise
+     * @param path begins with a slash, or is a single star
+     * @param query behind the question mark
+     */
+    record Target(String authority, String path, Query query) {
+        /**
+         * Takes a target apart.
+         *
+         * @throws ProblemException 400 if it is not one
+         */
+        static Target parse(String target) {
+            requireVisibleAscii(target);
+            if (target.startsWith("/")) {
+                return of("", target);
+            }
+            if (target.equals("*")) {
+                return new Target("", target, Query.NONE);
+            }
+            int scheme = target.indexOf("://");
+            if (!target.regionMatches(true, 0, "http", 0, 4) || (scheme != 4 && scheme != 5)) {
+                throw ProblemException.field("target", "target: neither a path nor a URL");
+            }
+            int slash = target.indexOf('/', scheme + 3);
+            int from = slash < 0 ? target.length() : slash;
+            String authority = target.substring(scheme + 3, from);
+            if (authority.isEmpty()) {
+                throw ProblemException.field("target", "target: a URL without a host");
+            }
+            return of(authority, slash < 0 ? "/" : target.substring(from));
+        }
+
+        /** This target with another path. */
+        Target at(String otherPath) {
+            return new Target(authority, otherPath, query);
+        }
+
+        private static Target of(String authority, String pathAndQuery) {
+            int mark = pathAndQuery.indexOf('?');
+            return mark < 0
+                    ? new Target(authority, pathAndQuery, Query.NONE)
+                    : new Target(
+                            authority, pathAndQuery.substring(0, mark), new Query(pathAndQuery.substring(mark + 1)));
+        }
+
+        private static void requireVisibleAscii(String target) {
+            for (int i = 0; i < target.length(); i++) {
+                char c = target.charAt(i);
+                if (c <= ' ' || c > '~' || c == '#') {
+                    throw ProblemException.field(
+                            "target",
+                            "target: character " + (int) c + " at index " + i + " (expected: percent-encoded)");
+                }
+            }
+        }
     }
 }

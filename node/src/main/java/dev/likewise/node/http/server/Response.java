@@ -1,146 +1,145 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One answer: a status, fields that never change, a few that do, and a body, whole or streamed. Holds no buffers that need
- * releasing, so that one that finds its client gone is simply dropped.
- *
- * <p>Made and finished by one thread, then handed to a {@link Responder}.
+ * A route's answer: a status, headers, and a whole or streamed body. It holds no buffer that needs a release, so it can
+ * simply be dropped when its client is gone. One thread builds it and then gives it to a {@link Responder}.
  */
 public final class Response {
     private static final byte[] NO_BODY = new byte[0];
     private static final HeaderBlock JSON = HeaderBlock.of("Content-Type", "application/json");
+    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
 
-    private final Status status;
+    private final HttpResponseStatus status;
     private final HeaderBlock fixed;
     private final byte[] body;
     private final int length;
-    private final StreamedBody streamed;
-    private final Upgrade upgrade;
-    private List<String> extra = List.of();
-    private boolean last;
-    private ShedReason shed;
-    private DatedHeaders origin;
 
-    private Response(
-            Status status, HeaderBlock fixed, byte[] body, int length, StreamedBody streamed, Upgrade upgrade) {
+    /** Further headers: name, value, name, value. */
+    private final List<String> extra = new ArrayList<>();
+
+    private StreamedBody streamed;
+    private WebSocket socket;
+    private HttpCounters.ShedReason shed;
+
+    private Response(HttpResponseStatus status, HeaderBlock fixed, byte[] body, int length) {
         this.status = status;
         this.fixed = fixed;
         this.body = body;
         this.length = length;
-        this.streamed = streamed;
-        this.upgrade = upgrade;
     }
 
     /** An answer without a body. */
-    public static Response empty(Status status, HeaderBlock fixed) {
-        return new Response(status, fixed, NO_BODY, 0, null, null);
+    public static Response empty(HttpResponseStatus status, HeaderBlock fixed) {
+        return of(status, fixed, NO_BODY);
     }
 
-    /** An answer with a body; its media type is among the fields. The array now belongs to the answer. */
-    public static Response of(Status status, HeaderBlock fixed, byte[] body) {
-        return new Response(status, fixed, body, body.length, null, null);
+    /** An answer with a body. {@code fixed} names the media type. The array must not change any more. */
+    public static Response of(HttpResponseStatus status, HeaderBlock fixed, byte[] body) {
+        return new Response(status, fixed, body, body.length);
     }
 
-    /** As {@link #of}; the writer is not used any further. */
-    public static Response of(Status status, HeaderBlock fixed, JsonBytes body) {
-        return new Response(status, fixed, body.array(), body.length(), null, null);
+    /** The same, from a writer that is not used any further. */
+    public static Response of(HttpResponseStatus status, HeaderBlock fixed, JsonBytes body) {
+        return new Response(status, fixed, body.array(), body.length());
     }
 
-    /** An answer whose body goes on; its media type is among the fields. An HTTP/1.1 connection ends with it. */
-    public static Response stream(HeaderBlock fixed, StreamedBody body) {
-        return new Response(Status.OK, fixed, NO_BODY, 0, body, null);
-    }
-
-    /** The answer to a handshake, after which HTTP is not spoken any more; over HTTP/1.1 only. */
-    static Response upgrade(Upgrade upgrade) {
-        return new Response(Status.SWITCHING_PROTOCOLS, HeaderBlock.EMPTY, NO_BODY, 0, null, upgrade);
-    }
-
-    /** JSON that is not to be kept by caches unless a field added later says so. */
-    public static Response json(Status status, byte[] body) {
+    /** An answer of type {@code application/json}. */
+    public static Response json(HttpResponseStatus status, byte[] body) {
         return of(status, JSON, body);
     }
 
+    /** A 200 with a streamed body. {@code fixed} names the media type. An HTTP/1.1 connection ends with it. */
+    public static Response stream(HeaderBlock fixed, StreamedBody body) {
+        Response response = empty(HttpResponseStatus.OK, fixed);
+        response.streamed = body;
+        return response;
+    }
+
+    static Response upgrade(WebSocket socket) {
+        Response response = empty(HttpResponseStatus.SWITCHING_PROTOCOLS, HeaderBlock.EMPTY);
+        response.socket = socket;
+        return response;
+    }
+
     /**
-     * Adds a header field.
+     * Adds a header.
      *
      * @throws IllegalArgumentException if the value is not printable ASCII
      */
     public Response with(String name, String value) {
         HeaderBlock.requireOneLine(value);
-        if (extra.isEmpty()) {
-            extra = new ArrayList<>(4);
-        }
         extra.add(name);
         extra.add(value);
         return this;
     }
 
-    /** Ends the connection after this answer. */
-    public Response last() {
-        last = true;
-        return this;
+    public HttpResponseStatus status() {
+        return status;
     }
 
-    /** Says that the request was shed, {@code null} that it was not. */
-    Response shed(ShedReason reason) {
+    Response shed(HttpCounters.ShedReason reason) {
         shed = reason;
         return this;
     }
 
-    /** Why it was shed, {@code null} if it was not. */
-    ShedReason shed() {
+    /** {@code null} unless the request was shed. */
+    HttpCounters.ShedReason shed() {
         return shed;
     }
 
-    public Status status() {
-        return status;
-    }
-
-    /** Has it say what answers of another server say than of the one that it leaves by. */
-    Response from(DatedHeaders server) {
-        origin = server;
-        return this;
-    }
-
-    /** What every answer carries: as a rule what the server says that it leaves by. */
-    HeaderBlock common(DatedHeaders usual) {
-        return (origin == null ? usual : origin).block();
-    }
-
-    HeaderBlock fixed() {
-        return fixed;
-    }
-
-    /** Names and values in turn. */
-    List<String> extra() {
-        return extra;
-    }
-
-    byte[] body() {
-        return body;
-    }
-
-    /** How many bytes of {@link #body} count. */
-    int length() {
-        return length;
-    }
-
-    /** The body that goes on, {@code null} for one that is whole. */
+    /** {@code null} unless the body is streamed. */
     StreamedBody streamed() {
         return streamed;
     }
 
-    /** What the connection becomes, {@code null} for what it is. */
-    Upgrade upgrade() {
-        return upgrade;
+    /** {@code null} unless the connection becomes a WebSocket. */
+    WebSocket socket() {
+        return socket;
     }
 
-    boolean isLast() {
-        return last;
+    /** The answer for Netty. Its own headers are added to the server's {@code headers}. */
+    FullHttpResponse whole(HttpHeaders headers, boolean withBody) {
+        addHeadersTo(headers);
+        boolean hasLength = streamed == null
+                && socket == null
+                && !status.equals(HttpResponseStatus.NO_CONTENT)
+                && !status.equals(HttpResponseStatus.NOT_MODIFIED);
+        if (hasLength) {
+            headers.addInt(CONTENT_LENGTH, length);
+        }
+        ByteBuf content =
+                hasLength && withBody ? Unpooled.wrappedBuffer(body).writerIndex(length) : Unpooled.EMPTY_BUFFER;
+        return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, content, headers, EmptyHttpHeaders.INSTANCE);
+    }
+
+    /** The head of a streamed answer for Netty. */
+    HttpResponse head(HttpHeaders headers, boolean chunked) {
+        addHeadersTo(headers);
+        if (chunked) {
+            headers.add("Transfer-Encoding", HttpHeaderValues.CHUNKED);
+        }
+        return new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, headers);
+    }
+
+    private void addHeadersTo(HttpHeaders headers) {
+        fixed.addTo(headers);
+        for (int i = 0; i < extra.size(); i += 2) {
+            headers.add(extra.get(i), extra.get(i + 1));
+        }
     }
 }

@@ -2,7 +2,7 @@ package dev.likewise.node.http.server;
 
 import java.util.List;
 
-/** What a request does. */
+/** The code that answers one kind of request. */
 @FunctionalInterface
 public interface Route {
     /**
@@ -12,15 +12,15 @@ public interface Route {
      */
     void handle(Request request, Responder responder);
 
-    /** What it also answers with, besides what the routing table says, for clients that take that and not the other. */
+    /** Further media types that the route can answer with, besides that of its {@link RouteSpec}. */
     default List<Media> alternatives() {
         return List.of();
     }
 
     /**
-     * Asked before a body is read whether the request is taken at all, so that what is shed costs little. On the event loop.
+     * Called on the event loop before the body is read, so that a shed request costs little.
      *
-     * @throws ProblemException to turn it away
+     * @throws ProblemException to refuse the request
      */
     default void admit(Request request) {}
 }

@@ -7,20 +7,19 @@ import io.netty.handler.codec.http.HttpMethod;
  *
  * @param method a GET also serves HEAD
  * @param template a path whose segments are literal or a name in braces
- * @param media what it answers with when all is well
- * @param body what becomes of the request's body
- * @param route what it does
+ * @param media the type of a successful answer
+ * @param body the kind of body that the request has
  */
 public record RouteSpec(HttpMethod method, String template, Media media, Body body, Route route) {
-    /** What becomes of a request's body. */
+    /** The kinds of request bodies. */
     public enum Body {
-        /** It is read and forgotten: what only asks says nothing in a body. */
+        /** The body is skipped. A read has no use for one. */
         IGNORED(Media.NONE),
-        /** None, or an empty object: whatever else it says would not be done, and is refused. */
+        /** No body, or an empty object. Other content would have no effect, so it is refused. */
         NONE(Media.JSON),
-        /** JSON, kept, inflated if need be, for {@link Request#body}. */
+        /** JSON, kept for {@link Request#body}. */
         JSON(Media.JSON),
-        /** Lines of JSON, many of them; kept too. */
+        /** Lines of JSON, kept too, with the larger limit of batches. */
         LINES(Media.NDJSON);
 
         private final Media media;
@@ -29,7 +28,7 @@ public record RouteSpec(HttpMethod method, String template, Media media, Body bo
             this.media = media;
         }
 
-        /** Of which type it has to be. */
+        /** The required {@code Content-Type}. */
         Media media() {
             return media;
         }
@@ -55,17 +54,17 @@ public record RouteSpec(HttpMethod method, String template, Media media, Body bo
         return new RouteSpec(HttpMethod.GET, template, media, Body.IGNORED, route);
     }
 
-    /** A change that says all in its path and headers. */
+    /** A change without a body. */
     public static RouteSpec change(HttpMethod method, String template, Route route) {
         return new RouteSpec(method, template, Media.JSON, Body.NONE, route);
     }
 
-    /** A change that says what in its body. */
+    /** A change with a JSON body. */
     public static RouteSpec changeWithBody(HttpMethod method, String template, Route route) {
         return new RouteSpec(method, template, Media.JSON, Body.JSON, route);
     }
 
-    /** A change that says much, a line each. */
+    /** A change with lines of JSON. */
     public static RouteSpec changeWithLines(HttpMethod method, String template, Route route) {
         return new RouteSpec(method, template, Media.JSON, Body.LINES, route);
     }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
  */
 public final class Router {
     private static final int PARAMETERS_MAX = 4;
+    private static final Match WHOLE_SERVER = new Match(new Resource("*"), List.of());
 
     private final List<RouteSpec> specs;
     private final Node root = new Node();
@@ -39,8 +41,11 @@ public final class Router {
         node.resource.add(spec);
     }
 
-    /** What a path leads to, {@code null} if nowhere. */
+    /** Returns {@code null} if no route has this path. */
     Match find(String path) {
+        if (path.equals("*")) {
+            return WHOLE_SERVER;
+        }
         List<String> raw = new ArrayList<>(PARAMETERS_MAX);
         Node node = root;
         int from = 1;
@@ -53,12 +58,7 @@ public final class Router {
         return node == null || node.resource == null ? null : new Match(node.resource, raw);
     }
 
-    /**
-     * A path that leads somewhere.
-     *
-     * @param resource where
-     * @param rawParameters its parameters in order, still encoded
-     */
+    /** The resource of a path, and the path's parameters in order, still encoded. */
     record Match(Resource resource, List<String> rawParameters) {}
 
     private static final class Node {
@@ -84,6 +84,66 @@ public final class Router {
                 return parameter;
             }
             return next;
+        }
+    }
+
+    /** All routes of one path template. */
+    static final class Resource {
+        private final String template;
+        private final List<String> parameters = new ArrayList<>();
+        private final Map<HttpMethod, RouteSpec> specs = new HashMap<>();
+        private final List<String> methods = new ArrayList<>();
+        private String allow = "OPTIONS";
+
+        Resource(String template) {
+            this.template = template;
+            for (String segment : template.split("/", -1)) {
+                if (segment.startsWith("{")) {
+                    parameters.add(segment.substring(1, segment.length() - 1));
+                }
+            }
+        }
+
+        void add(RouteSpec spec) {
+            put(spec.method(), spec);
+            if (spec.method().equals(HttpMethod.GET)) {
+                put(HttpMethod.HEAD, spec);
+            }
+            allow = String.join(", ", methods) + ", OPTIONS";
+        }
+
+        private void put(HttpMethod method, RouteSpec spec) {
+            if (specs.put(method, spec) != null) {
+                throw new IllegalArgumentException(method + " " + template + ": twice in the table");
+            }
+            methods.add(method.name());
+        }
+
+        /** @throws ProblemException 405 if no route has this method */
+        RouteSpec spec(HttpMethod method) {
+            RouteSpec spec = specs.get(method);
+            if (spec == null) {
+                throw new ProblemException(
+                                ProblemType.METHOD_NOT_ALLOWED,
+                                (method.name().length() <= 16 ? method.name() : "the method") + ": not here (expected: "
+                                        + allow + ")")
+                        .with("Allow", allow);
+            }
+            return spec;
+        }
+
+        /** The methods for {@code Allow}. */
+        String allow() {
+            return allow;
+        }
+
+        String template() {
+            return template;
+        }
+
+        /** Which of the path's raw parameters this is. */
+        int indexOf(String parameter) {
+            return parameters.indexOf(parameter);
         }
     }
 }

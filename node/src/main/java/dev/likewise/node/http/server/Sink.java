@@ -1,16 +1,22 @@
 package dev.likewise.node.http.server;
 
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 
-/** Where pieces go that a client is sent one after the other. Used on the connection's event loop only; after its end all calls do nothing. */
+/** Pushes pieces to a client, by a streamed body or a WebSocket. For the event loop only. Does nothing after its end. */
 public interface Sink {
-    /** The connection's event loop: the same object for all connections of one loop. Any thread. */
+    /** When a client should connect again: in 1 to 5 s. It is random, so that not all clients return at once. */
+    static int retryMillis() {
+        return ThreadLocalRandom.current().nextInt(1_000, 5_000);
+    }
+
+    /** The connection's event loop: the same object for all connections of one loop. Safe for all threads. */
     ScheduledExecutorService loop();
 
-    /** Whether the client keeps up. What is written while it does not is kept in memory. */
+    /** Whether the client keeps up. If it does not, written pieces stay in memory. */
     boolean isWritable();
 
-    /** Writes a piece; it leaves with {@link #flush}. The array is not copied, so it must not change any more. */
+    /** Writes a piece, which leaves with {@link #flush}. The array must not change any more. */
     void write(byte[] piece);
 
     /** Sends what was written. */

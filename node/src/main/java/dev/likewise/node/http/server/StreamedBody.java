@@ -1,13 +1,19 @@
 package dev.likewise.node.http.server;
 
-/** The body of an answer that goes on for as long as client and server like. All calls on the connection's event loop. */
+/** A body that goes on until the client or the server ends it. All calls come on the connection's event loop. */
 public interface StreamedBody {
-    /** The head was written, and the body may be. Not called if the client has left before. */
-    void begins(BodyStream out);
+    /** Takes the pieces of the body. */
+    interface Output extends Sink {
+        /** Ends the body. */
+        void end();
+    }
 
-    /** The client takes more again, see {@link BodyStream#isWritable}. */
+    /** The head is written, and pieces may follow. Not called if the client left before. */
+    void begins(Output out);
+
+    /** The client reads again, see {@link Sink#isWritable}. */
     void writable();
 
-    /** Nothing reaches the client any more: it has left, or the server stops. Called once, if {@link #begins} was. */
+    /** Nothing reaches the client any more. Called once, if {@link #begins} was called. */
     void ended();
 }

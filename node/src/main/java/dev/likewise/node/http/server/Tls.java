@@ -1,8 +1,8 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
-import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -17,8 +17,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * A server's TLS: 1.2 and 1.3, with HTTP/2 and HTTP/1.1 by ALPN. Certificates are short-lived these days, so the files are looked
- * at again and again. Safe for all threads.
+ * A server's TLS: 1.2 and 1.3, with ALPN for HTTP/2 and HTTP/1.1. Certificates are short-lived, so the files are
+ * read again when they change. Safe for all threads.
  */
 public final class Tls implements AutoCloseable {
     private record Current(SslContext context, CertificateTerm term) {}
@@ -32,7 +32,7 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Reads the files and from then on looks at them again.
+     * Reads the files and starts to watch them.
      *
      * @throws IOException if they cannot be used
      */
@@ -40,17 +40,17 @@ public final class Tls implements AutoCloseable {
         return new Tls(files);
     }
 
-    /** What the next connection is to use. */
+    /** The context for the next connection. */
     SslContext context() {
         return current.current().context();
     }
 
-    /** How long the certificate holds that the next connection gets. */
+    /** The validity of the current certificate. */
     public CertificateTerm term() {
         return current.current().term();
     }
 
-    /** Why the files as they are now cannot be used; empty while they can. */
+    /** Why the current files cannot be used; empty if they can. */
     public Optional<String> trouble() {
         return current.trouble();
     }
@@ -75,7 +75,7 @@ public final class Tls implements AutoCloseable {
         }
     }
 
-    /** Looks no more. */
+    /** Stops watching the files. */
     @Override
     public void close() {
         watch.close();

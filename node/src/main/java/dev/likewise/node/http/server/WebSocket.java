@@ -1,20 +1,323 @@
 package dev.likewise.node.http.server;
 
-/** The way to the client of a WebSocket: what is written are frames, as {@link WebSocketFrames} makes them. */
-public interface WebSocket extends Sink {
-    /** Whether messages are read. The client is slowed down while they are not; what had come before is kept for later. */
-    void read(boolean wanted);
+import dev.likewise.node.security.SafeLog;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.Utf8FrameValidator;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.handler.flow.FlowControlHandler;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-    /** Asks the client for a sign of life. If it has left several such questions unanswered, the connection is closed. */
-    void ping();
+/**
+ * A WebSocket for text messages (RFC 6455). Netty does the handshake and the frames. This class adds back pressure: it
+ * reads nothing while the client does not read. So a client that only talks cannot fill the node's memory. Runs on the
+ * event loop.
+ */
+public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame> implements Sink {
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocket.class);
+    private static final String KEY = "Sec-WebSocket-Key";
+    private static final String VERSION = "13";
+    private static final int KEY_BYTES = 16;
+    private static final int UNANSWERED_PINGS_MAX = 3;
+    private static final int REASON_BYTES_MAX = 123;
+
+    /** The client has no valid token any more. Like 401. */
+    public static final WebSocketCloseStatus UNAUTHORIZED = new WebSocketCloseStatus(4401, "Unauthorized");
+
+    /** The client sent another user's token. Like 403. */
+    public static final WebSocketCloseStatus FORBIDDEN = new WebSocketCloseStatus(4403, "Forbidden");
+
+    /** The application's side of a WebSocket. All calls come on the event loop. */
+    public interface Handler {
+        /** Not called if the client left before the handshake. */
+        void opened(WebSocket socket);
+
+        /** @param text a whole message, valid UTF-8 */
+        void message(byte[] text);
+
+        /** The client reads again, see {@link WebSocket#isWritable}. */
+        void writable();
+
+        /** The server stops. The handler has to close the socket soon. */
+        void draining();
+
+        /** Nothing reaches the client any more. Called once, if {@link #opened} was called. */
+        void ended();
+    }
+
+    private final Handler handler;
+    private final Handshaker handshaker;
+    private Connection connection;
+    private ChannelHandlerContext context;
+    private boolean wantsMessages = true;
+    private boolean ended;
+    private int unansweredPings;
+
+    private WebSocket(Handler handler, Handshaker handshaker) {
+        this.handler = handler;
+        this.handshaker = handshaker;
+    }
+
+    /** The subprotocols that the client offers, in its order. The caller may change the list. */
+    public static List<String> offered(Request request) {
+        return request.headers(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
+                .flatMap(field -> Stream.of(field.split(",", -1)))
+                .map(String::trim)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** @throws ProblemException 426 if the request does not ask for a WebSocket, 400 if its key is wrong */
+    public static void requireHandshake(Request request) {
+        if (!request.method().equals(HttpMethod.GET)
+                || !request.headers().containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)
+                || !request.headers().containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)) {
+            throw upgradeRequired("no WebSocket was asked for (expected: GET by HTTP/1.1 with Upgrade: websocket)");
+        }
+        if (!VERSION.equals(request.header(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
+            throw upgradeRequired("Sec-WebSocket-Version: not supported (expected: " + VERSION + ")");
+        }
+        if (!isKey(request.onlyHeader(KEY, KEY))) {
+            throw ProblemException.field(KEY, KEY + ": missing or not a key (expected: 16 bytes in base64)");
+        }
+    }
+
+    private static ProblemException upgradeRequired(String detail) {
+        return new ProblemException(ProblemType.UPGRADE_REQUIRED, detail)
+                .with("Sec-WebSocket-Version", VERSION)
+                .with("Upgrade", "websocket")
+                .with("Connection", "Upgrade");
+    }
+
+    private static boolean isKey(String base64) {
+        try {
+            return base64 != null && Base64.getDecoder().decode(base64).length == KEY_BYTES;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
 
     /**
-     * Closes it in good order: the client is told and given a moment to say the same.
+     * The 101 for a request that passed {@link #requireHandshake}.
      *
-     * @param reason for people; up to 123 bytes
+     * @param protocol the chosen subprotocol; empty if the client offered none
+     * @param messageBytesMax the largest message of the client; a larger one closes the socket with 1009
      */
-    void close(CloseCode code, String reason);
+    public static Response accept(Request request, Optional<String> protocol, Handler handler, int messageBytesMax) {
+        Handshaker handshaker = new Handshaker(messageBytesMax);
+        Response response = Response.upgrade(new WebSocket(handler, handshaker));
+        handshaker.answer(request).forEach(header -> response.with(header.getKey(), header.getValue()));
+        protocol.ifPresent(name -> response.with("Sec-WebSocket-Protocol", name));
+        return response;
+    }
 
-    /** A moment after which the message has come that is being read, as {@link System#nanoTime} has it. */
-    long readAfter();
+    void open(ChannelPipeline pipeline, Connection upgraded) {
+        connection = upgraded;
+        handshaker.addCodecTo(pipeline);
+        context = pipeline.addLast(new FlowControlHandler(), this).context(this);
+        try {
+            handler.opened(this);
+        } catch (RuntimeException e) {
+            connection.fail(e);
+            return;
+        }
+        updateReading();
+        if (connection.isEnding()) {
+            handler.draining();
+        }
+        flush();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
+        unansweredPings = 0;
+        if (frame instanceof CloseWebSocketFrame) {
+            close(WebSocketCloseStatus.NORMAL_CLOSURE, "");
+            ctx.close();
+        } else if (frame instanceof BinaryWebSocketFrame) {
+            close(WebSocketCloseStatus.POLICY_VIOLATION, "a binary message (expected: text)");
+        } else if (frame instanceof TextWebSocketFrame && !ended) {
+            handler.message(ByteBufUtil.getBytes(frame.content()));
+        } else if (frame instanceof PingWebSocketFrame && !ended && isWritable()) {
+            // A client that does not read gets no pong, or pongs would pile up.
+            ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+        }
+    }
+
+    @Override
+    public ScheduledExecutorService loop() {
+        return context.executor();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return context.channel().isWritable();
+    }
+
+    /** Writes one text message. */
+    @Override
+    public void write(byte[] text) {
+        if (!ended) {
+            context.write(new TextWebSocketFrame(Unpooled.wrappedBuffer(text)), context.voidPromise());
+        }
+    }
+
+    @Override
+    public void flush() {
+        context.flush();
+    }
+
+    /** Pauses or resumes the client's messages. Messages that have arrived already are kept. */
+    public void read(boolean wanted) {
+        wantsMessages = wanted;
+        updateReading();
+    }
+
+    private void updateReading() {
+        context.channel().config().setAutoRead(ended || (wantsMessages && isWritable()));
+    }
+
+    /** A {@link System#nanoTime} before the arrival of the message that is read now. */
+    public long readAfter() {
+        return connection.readAfter();
+    }
+
+    /** Asks the client for a sign of life. Closes the connection if three pings had no answer. */
+    public void ping() {
+        if (unansweredPings >= UNANSWERED_PINGS_MAX) {
+            context.close();
+        } else if (!ended && isWritable()) {
+            unansweredPings++;
+            context.writeAndFlush(new PingWebSocketFrame());
+        }
+    }
+
+    /**
+     * Sends a close frame, and gives the client the linger time to send its own.
+     *
+     * @param reason for people; cut to 123 bytes
+     */
+    public void close(WebSocketCloseStatus status, String reason) {
+        if (!ended) {
+            ended = true;
+            context.writeAndFlush(new CloseWebSocketFrame(status, shortened(reason)));
+            handler.ended();
+            connection.linger();
+        }
+    }
+
+    /** Cuts between characters, because a client must refuse a reason that is not UTF-8. */
+    private static String shortened(String reason) {
+        CharBuffer text = CharBuffer.wrap(reason);
+        StandardCharsets.UTF_8.newEncoder().encode(text, ByteBuffer.allocate(REASON_BYTES_MAX), true);
+        return reason.substring(0, text.position());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (!ended) {
+            ended = true;
+            handler.ended();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        updateReading();
+        if (!ended && isWritable()) {
+            handler.writable();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == Connection.Event.INPUT_ENDED) {
+            ctx.close();
+        } else if (event == Connection.Event.DRAIN && !ended) {
+            handler.draining();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof TooLongFrameException) {
+            close(WebSocketCloseStatus.MESSAGE_TOO_BIG, "the message is too large");
+        } else if (cause instanceof CorruptedWebSocketFrameException corrupted) {
+            close(corrupted.closeStatus(), corrupted.closeStatus().reasonText());
+        } else if (Connection.isClientsFault(cause)) {
+            ctx.close();
+        } else {
+            SafeLog.error(LOG, "A WebSocket failed", cause);
+            close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR, "a bug; the node's log has more");
+        }
+    }
+
+    /** Netty's handshake in two steps, because the 101 has to wait for the answers to earlier requests. */
+    private static final class Handshaker extends WebSocketServerHandshaker13 {
+        Handshaker(int messageBytesMax) {
+            // After a bad frame Netty would close before the client has read why.
+            super(
+                    null,
+                    null,
+                    WebSocketDecoderConfig.newBuilder()
+                            .maxFramePayloadLength(messageBytesMax)
+                            .closeOnProtocolViolation(false)
+                            .build());
+        }
+
+        HttpHeaders answer(Request request) {
+            FullHttpRequest handshake =
+                    new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/", Unpooled.EMPTY_BUFFER);
+            // Without the subprotocols: one of them may be a token, and Netty would log it.
+            handshake
+                    .headers()
+                    .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
+                    .set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET)
+                    .set(KEY, request.header(KEY));
+            FullHttpResponse answer = newHandshakeResponse(handshake, null);
+            answer.release();
+            // Some clients compare this value with its case.
+            return answer.headers().set("Connection", "Upgrade");
+        }
+
+        void addCodecTo(ChannelPipeline pipeline) {
+            pipeline.addLast(
+                    newWebsocketDecoder(),
+                    newWebSocketEncoder(),
+                    new Utf8FrameValidator(false),
+                    new WebSocketFrameAggregator(maxFramePayloadLength()));
+        }
+    }
 }

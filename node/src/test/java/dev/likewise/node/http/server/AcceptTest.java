@@ -23,7 +23,7 @@ class AcceptTest {
                 ", ,"
             })
     void theseAllowJson(String field) {
-        assertThat(Accept.allows(List.of(field), Media.JSON)).isTrue();
+        assertThat(Media.JSON.isAllowedBy(List.of(field))).isTrue();
     }
 
     @ParameterizedTest
@@ -38,14 +38,14 @@ class AcceptTest {
                 "garbage"
             })
     void theseDoNot(String field) {
-        assertThat(Accept.allows(List.of(field), Media.JSON)).isFalse();
+        assertThat(Media.JSON.isAllowedBy(List.of(field))).isFalse();
     }
 
     @Test
     void fieldsAddUp() {
-        assertThat(Accept.allows(List.of(), Media.JSON)).isTrue();
-        assertThat(Accept.allows(List.of("text/html", "application/json"), Media.JSON))
+        assertThat(Media.JSON.isAllowedBy(List.of())).isTrue();
+        assertThat(Media.JSON.isAllowedBy(List.of("text/html", "application/json")))
                 .isTrue();
-        assertThat(Accept.allows(List.of("text/html"), Media.NONE)).isTrue();
+        assertThat(Media.NONE.isAllowedBy(List.of("text/html"))).isTrue();
     }
 }

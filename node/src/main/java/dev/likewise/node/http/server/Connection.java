@@ -1,0 +1,281 @@
+package dev.likewise.node.http.server;
+
+import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.node.security.SafeLog;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client's socket, whatever protocol it speaks: the deadlines for slow clients, and the orderly end. This handler
+ * stands before the decoder, where it sees each byte arrive. It tells later handlers by an {@link Event}. Runs on the
+ * event loop.
+ */
+final class Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** No client gives up sooner than this. A client that only has nothing more to send half-closes at once. */
+    private static final int GIVE_UP_MILLIS = 500;
+
+    /** Reasons to end a connection. Each protocol does that in its own way. */
+    enum Event {
+        /** The server stops. Open requests are still answered. */
+        DRAIN,
+        /** No request came in the idle time. */
+        IDLE,
+        /** A part of a request came, and the rest is late. */
+        REQUEST_LATE,
+        /** The client sends nothing more. */
+        INPUT_ENDED
+    }
+
+    /** Runs while no request is open. */
+    final Timer idle = new Timer();
+    /** Starts with any byte. The protocol stops it at the end of a request or a frame. */
+    final Timer receiving = new Timer();
+    /** Runs while written bytes wait for the client. The protocol restarts it when the client takes some. */
+    final Timer sending = new Timer();
+
+    private final Timer unwritable = new Timer();
+    private final Timer lingering = new Timer();
+    private final HttpServer server;
+    private final SocketChannel channel;
+    private final InetAddress client;
+    private final Sweeper sweeper;
+    private ChannelHandlerContext context;
+    private boolean draining;
+    private boolean inputEnded;
+    private boolean givenUp;
+
+    Connection(HttpServer server, SocketChannel channel, Sweeper sweeper) {
+        this.server = server;
+        this.channel = channel;
+        this.client = channel.remoteAddress().getAddress();
+        this.sweeper = sweeper;
+    }
+
+    HttpServer server() {
+        return server;
+    }
+
+    InetAddress client() {
+        return client;
+    }
+
+    /** Whether the connection ends when its open requests are answered. */
+    boolean isEnding() {
+        return draining || inputEnded;
+    }
+
+    /** Whether the client waited for an answer and then closed its side. */
+    boolean isGivenUp() {
+        return givenUp;
+    }
+
+    /**
+     * A {@link System#nanoTime} before the arrival of all bytes that are read now. The loop reads every socket at least
+     * once between two sweeps, however long it was paused. So it has accepted and read all that came before the oldest
+     * sweep that it remembers.
+     */
+    long readAfter() {
+        return sweeper.sweeps[sweeper.oldest];
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        idle.start();
+        sweeper.connections.add(this);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        sweeper.connections.remove(this);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        receiving.start();
+        ctx.fireChannelRead(bytes);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        unwritable.restartIf(!channel.isWritable());
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        draining |= event == Event.DRAIN;
+        ctx.fireUserEventTriggered(event);
+        if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
+            inputEnded = true;
+            givenUp = hasWaited();
+            if (lingering.running) {
+                ctx.close();
+            } else {
+                ctx.fireUserEventTriggered(Event.INPUT_ENDED);
+            }
+        }
+    }
+
+    /** Only Linux tells the time between the client's last data and its FIN. Elsewhere every client is served. */
+    private boolean hasWaited() {
+        if (!(channel instanceof EpollSocketChannel socket) || !socket.isOpen()) {
+            return false;
+        }
+        EpollTcpInfo times = socket.tcpInfo();
+        return times.lastDataRecv() - times.lastAckRecv() > GIVE_UP_MILLIS;
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    /** Closes at once. Logs only what is not the client's fault, so that scanners cannot fill the log. */
+    void fail(Throwable cause) {
+        if (!isClientsFault(cause)) {
+            SafeLog.warn(LOG, "A connection failed", cause);
+        }
+        context.close();
+    }
+
+    static boolean isClientsFault(Throwable cause) {
+        return cause instanceof IOException
+                || cause instanceof PrematureChannelClosureException
+                || (cause instanceof DecoderException && cause.getCause() instanceof SSLException);
+    }
+
+    /** Sends what was written, then closes. */
+    void close() {
+        sendAll().addListener(sent -> context.close());
+    }
+
+    /**
+     * Sends what was written, closes the output, and waits for the client to close. A full close would answer further
+     * bytes of the client with a reset, and that reset can destroy the last answer on its way.
+     */
+    void closeOutput() {
+        sendAll().addListener(sent -> {
+            if (inputEnded || !sent.isSuccess()) {
+                context.close();
+                return;
+            }
+            sending.stop();
+            linger();
+            SslHandler tls = channel.pipeline().get(SslHandler.class);
+            (tls == null ? sent : tls.closeOutbound()).addListener(done -> channel.shutdownOutput());
+        });
+    }
+
+    private ChannelFuture sendAll() {
+        sending.start();
+        return context.writeAndFlush(Unpooled.EMPTY_BUFFER);
+    }
+
+    /** Gives the client the linger time to close its side. */
+    void linger() {
+        lingering.start();
+        channel.config().setAutoRead(true);
+    }
+
+    private void checkDeadlines() {
+        Timeouts timeouts = server.timeouts();
+        if (!channel.config().isAutoRead()) {
+            // The server does not read now, so the client is not late.
+            receiving.restartIf(receiving.running);
+        }
+        if (unwritable.isOver(timeouts.writeMillis())
+                || sending.isOver(timeouts.writeMillis())
+                || lingering.isOver(timeouts.lingerMillis())) {
+            context.close();
+        } else if (receiving.isOver(timeouts.requestMillis())) {
+            receiving.stop();
+            context.fireUserEventTriggered(Event.REQUEST_LATE);
+        } else if (idle.isOver(server.idleMillis())) {
+            context.fireUserEventTriggered(Event.IDLE);
+        }
+    }
+
+    /** Measures one kind of wait, as exactly as the sweeps allow. */
+    final class Timer {
+        private boolean running;
+        private long sinceNanos;
+
+        /** Does nothing if the timer runs already. */
+        void start() {
+            if (!running) {
+                restartIf(true);
+            }
+        }
+
+        void stop() {
+            running = false;
+        }
+
+        /** Starts from zero if the wait goes on, else stops. */
+        void restartIf(boolean waiting) {
+            running = waiting;
+            sinceNanos = sweeper.now;
+        }
+
+        boolean isRunning() {
+            return running;
+        }
+
+        private boolean isOver(long millis) {
+            return running && sweeper.now - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+    }
+
+    /** Checks the deadlines of one event loop's connections. So a request needs no task and reads no clock. */
+    static final class Sweeper {
+        private final Set<Connection> connections = new HashSet<>();
+        private final Future<?> task;
+        private long now = System.nanoTime();
+
+        /** The times of the last sweeps, as a ring. */
+        private final long[] sweeps = {now, now, now, now};
+
+        private int oldest;
+
+        Sweeper(EventExecutor loop, long everyMillis) {
+            task = loop.scheduleWithFixedDelay(this::sweep, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        }
+
+        private void sweep() {
+            now = System.nanoTime();
+            sweeps[oldest] = now;
+            oldest = (oldest + 1) % sweeps.length;
+            // A copy, because a closed connection removes itself.
+            List.copyOf(connections).forEach(Connection::checkDeadlines);
+        }
+
+        /** Safe for all threads. */
+        void stop() {
+            task.cancel(false);
+        }
+    }
+}

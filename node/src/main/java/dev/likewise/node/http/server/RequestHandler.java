@@ -1,0 +1,418 @@
+package dev.likewise.node.http.server;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the requests of one channel: of an HTTP/1.1 connection, or of one HTTP/2 stream. It collects each request,
+ * gives it to the {@link Dispatcher}, and writes the answers in the order of the requests. Runs on the event loop.
+ */
+final class RequestHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
+    private static final HeaderBlock CLOSE = HeaderBlock.of("Connection", "close");
+    private static final HeaderBlock KEEP_ALIVE = HeaderBlock.of("Connection", "keep-alive");
+
+    private final Connection connection;
+    private final HttpServer server;
+    private final BooleanSupplier hasWindow;
+
+    /** Requests whose answers are not written yet, oldest first. */
+    private final ArrayDeque<Exchange> open = new ArrayDeque<>(2);
+
+    private ChannelHandlerContext context;
+
+    /** The request whose body arrives now, or {@code null}. */
+    private Exchange receiving;
+
+    /** The streamed answer that is being written, or {@code null}. */
+    private StreamOutput stream;
+
+    private boolean takesRequests = true;
+    private boolean draining;
+    private boolean advancing;
+
+    /** @param hasWindow whether the client's flow control has room for more of a streamed body */
+    RequestHandler(Connection connection, BooleanSupplier hasWindow) {
+        this.hasWindow = hasWindow;
+        this.connection = connection;
+        this.server = connection.server();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        try {
+            if (takesRequests && message instanceof HttpRequest head) {
+                readHead(head);
+            }
+            if (receiving != null && message instanceof HttpContent content) {
+                readBody(content);
+            }
+        } catch (ProblemException problem) {
+            refuseEarly(problem);
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+        advance();
+    }
+
+    /** @throws ProblemException if the body is not to be read */
+    private void readHead(HttpRequest head) {
+        Exchange exchange = new Exchange(head);
+        open.add(exchange);
+        receiving = exchange;
+        takesRequests = !exchange.last;
+        if (head.decoderResult().isFailure()) {
+            throw head.decoderResult().cause() instanceof ProblemException problem ? problem : malformed("request");
+        }
+        String expect = head.headers().get(HttpHeaderNames.EXPECT);
+        if (expect != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expect)) {
+            throw new ProblemException(
+                    ProblemType.EXPECTATION_FAILED, "Expect: not supported (expected: 100-continue)");
+        }
+        try {
+            exchange.request = server.dispatcher().open(head, connection);
+        } catch (ProblemException problem) {
+            // A client that expects 100 may or may not send its body now, so the next request cannot be found.
+            // On a stream, an early answer costs no connection, and spares an overloaded node the body.
+            boolean sheddable =
+                    context.channel() instanceof Http2StreamChannel && problem.type() == ProblemType.OVERLOADED;
+            if (expect != null || sheddable) {
+                throw problem;
+            }
+            exchange.problem = problem;
+        }
+        exchange.body = exchange.owner().dispatcher().newBody(exchange.request);
+        if (exchange.request != null) {
+            exchange.body.requireRoom(HttpUtil.getContentLength(head, 0L));
+        }
+        exchange.expectsContinue = expect != null && HttpUtil.is100ContinueExpected(head);
+    }
+
+    private void readBody(HttpContent content) {
+        if (content.decoderResult().isFailure()) {
+            throw malformed("body");
+        }
+        receiving.body.add(content.content());
+        if (content instanceof LastHttpContent) {
+            receiving = null;
+        }
+    }
+
+    /** Answers before the request is complete. The channel ends, since the unread rest could look like a request. */
+    private void refuseEarly(ProblemException problem) {
+        Exchange refused = receiving;
+        receiving = null;
+        takesRequests = false;
+        refused.started = true;
+        refused.last = true;
+        refused.refuse(problem);
+    }
+
+    static ProblemException malformed(String part) {
+        return ProblemException.field(part, part + ": not HTTP/1.1");
+    }
+
+    static ProblemException late() {
+        return new ProblemException(ProblemType.REQUEST_TIMEOUT, "the rest of the request");
+    }
+
+    /** Writes the answers and starts the requests that are due. A route that answers at once calls this again. */
+    private void advance() {
+        if (advancing) {
+            return;
+        }
+        advancing = true;
+        try {
+            do {
+                while (!open.isEmpty() && open.peek().response != null) {
+                    write(open.poll());
+                }
+            } while (startNext());
+        } finally {
+            advancing = false;
+        }
+        // The 100 must stand directly before the answer that it belongs to.
+        if (receiving != null && receiving.expectsContinue && receiving == open.peek()) {
+            receiving.expectsContinue = false;
+            send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
+        }
+        if (takesRequests || !open.isEmpty()) {
+            // The oldest request must be able to complete, even where only one may be open.
+            boolean hasRoom = open.size() < server.limits().pipelinedMax() || receiving == open.peek();
+            setReading(hasRoom && context.channel().isWritable());
+        }
+    }
+
+    private void setReading(boolean reading) {
+        ChannelConfig config = context.channel().config();
+        if (config.isAutoRead() != reading) {
+            config.setAutoRead(reading);
+        }
+    }
+
+    /**
+     * Starts one request, if one may start. Reads run side by side; a change runs alone, so that changes keep their
+     * order (RFC 9112, section 9.3.2). Nothing starts while the client does not read, because answers take memory.
+     */
+    private boolean startNext() {
+        boolean othersRun = false;
+        for (Exchange exchange : open) {
+            if (!exchange.started) {
+                boolean due = exchange != receiving
+                        && (exchange.isSafe() || !othersRun)
+                        && context.channel().isWritable();
+                if (due) {
+                    exchange.start();
+                }
+                return due;
+            }
+            if (exchange.response == null) {
+                if (!exchange.isSafe()) {
+                    return false;
+                }
+                othersRun = true;
+            }
+        }
+        return false;
+    }
+
+    private void write(Exchange exchange) {
+        Response response = exchange.response;
+        HttpHeaders headers = HeaderBlock.UNCHECKED.newHeaders();
+        exchange.owner().commonHeaders().addTo(headers);
+        server.dispatcher().cors().addTo(headers, exchange.head.headers());
+        boolean http10 = exchange.head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        boolean withBody = !exchange.head.method().equals(HttpMethod.HEAD);
+        boolean ending = draining || connection.isEnding();
+        if (response.socket() != null) {
+            finish();
+            send(response.whole(headers, false));
+            Http1.upgrade(context.pipeline(), connection, response.socket());
+        } else if (response.streamed() != null && withBody) {
+            finish();
+            CLOSE.addTo(headers);
+            context.write(response.head(headers, !http10), context.voidPromise());
+            stream = new StreamOutput(response.streamed());
+            stream.body.begins(stream);
+            stream.flush();
+            if (ending) {
+                stream.end();
+            }
+        } else {
+            if (exchange.last || (ending && open.isEmpty())) {
+                finish();
+                CLOSE.addTo(headers);
+            } else if (http10) {
+                KEEP_ALIVE.addTo(headers);
+            }
+            send(response.whole(headers, withBody));
+        }
+    }
+
+    private void send(HttpObject message) {
+        context.writeAndFlush(message, context.voidPromise());
+    }
+
+    /** Drops all open requests. The channel is still read, because only a read shows that the client has left. */
+    private void finish() {
+        takesRequests = false;
+        receiving = null;
+        for (Exchange exchange : open) {
+            exchange.dropped = true;
+            if (!exchange.started) {
+                exchange.releaseBody();
+            }
+        }
+        open.clear();
+        setReading(true);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        // Later: this event can come from within a write, and Netty's encoder must not be entered twice.
+        ctx.executor().execute(() -> {
+            advance();
+            if (stream != null && !stream.ended && stream.isWritable()) {
+                stream.body.writable();
+            }
+        });
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        draining |= event == Connection.Event.DRAIN;
+        if (receiving != null && event == Connection.Event.REQUEST_LATE) {
+            refuseEarly(late());
+        } else if (receiving != null && event == Connection.Event.INPUT_ENDED) {
+            refuseEarly(malformed("body"));
+        } else if (stream != null && (draining || event == Connection.Event.INPUT_ENDED)) {
+            stream.end();
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        finish();
+        if (stream != null) {
+            stream.end();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        connection.fail(cause);
+    }
+
+    /** One request and its answer. */
+    private final class Exchange implements Responder {
+        private final HttpRequest head;
+
+        /** {@code null} if the request reaches no route. Then {@link #problem} says why. */
+        private Request request;
+
+        private ProblemException problem;
+        private Body body;
+        private Response response;
+        private boolean expectsContinue;
+        private boolean started;
+        private boolean dropped;
+
+        /** Whether the channel ends with the answer. */
+        private boolean last;
+
+        Exchange(HttpRequest head) {
+            this.head = head;
+            this.last = !HttpUtil.isKeepAlive(head);
+        }
+
+        /** The server whose rules apply, see {@link Dispatcher.Mount}. */
+        HttpServer owner() {
+            return request == null ? server : request.server();
+        }
+
+        boolean isSafe() {
+            return request == null || request.isSafe();
+        }
+
+        void start() {
+            started = true;
+            if (request == null) {
+                refuse(problem);
+            } else if (request.isSafe()) {
+                owner().dispatcher().run(request, body, this);
+            } else {
+                context.executor().execute(this::runIfWanted);
+            }
+        }
+
+        /**
+         * A change runs after the loop has read all that has arrived. A client that gave up has sent a close or a reset
+         * behind its request, and may have tapped at another node since (ADR 0015).
+         */
+        private void runIfWanted() {
+            if (dropped || !context.channel().isActive()) {
+                releaseBody();
+            } else if (connection.isGivenUp()) {
+                refuse(new ProblemException(
+                        ProblemType.OVERLOADED, "the client gave up before the node came to this request"));
+            } else {
+                owner().dispatcher().run(request, body, this);
+            }
+        }
+
+        void releaseBody() {
+            if (body != null) {
+                body.release();
+            }
+        }
+
+        @Override
+        public Executor executor() {
+            return context.executor();
+        }
+
+        @Override
+        public void respond(Response answer) {
+            if (!context.executor().inEventLoop()) {
+                context.executor().execute(() -> respond(answer));
+            } else if (response != null) {
+                LOG.warn("A request was answered twice: {}, then {}", response.status(), answer.status());
+            } else {
+                response = answer;
+                releaseBody();
+                owner().dispatcher().answered(request, answer);
+                advance();
+            }
+        }
+    }
+
+    /** Writes a streamed body. Netty makes chunks or DATA frames of the pieces. */
+    private final class StreamOutput implements StreamedBody.Output {
+        private final StreamedBody body;
+        private boolean ended;
+
+        StreamOutput(StreamedBody body) {
+            this.body = body;
+        }
+
+        @Override
+        public ScheduledExecutorService loop() {
+            return context.executor();
+        }
+
+        @Override
+        public boolean isWritable() {
+            return context.channel().isWritable() && hasWindow.getAsBoolean();
+        }
+
+        @Override
+        public void write(byte[] piece) {
+            if (!ended && piece.length > 0) {
+                context.write(new DefaultHttpContent(Unpooled.wrappedBuffer(piece)), context.voidPromise());
+            }
+        }
+
+        @Override
+        public void flush() {
+            context.flush();
+        }
+
+        @Override
+        public void end() {
+            if (!ended) {
+                ended = true;
+                body.ended();
+                context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            }
+        }
+    }
+}

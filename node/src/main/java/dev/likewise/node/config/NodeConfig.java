@@ -92,9 +92,15 @@ public final class NodeConfig {
 
     /**
      * A copy with other values for one setting, also for a fixed one. Without values the setting has its default again.
-     * Throws like {@link #parse}.
+     * The name {@code config} adds the settings of a file. Throws like {@link #parse}.
      */
     public NodeConfig with(String name, String... changed) {
+        if (name.equals(SettingSources.CONFIG)) {
+            SettingSources file = new SettingSources(Map.of(name, List.of(changed)), Map.of());
+            file.given.putAll(given);
+            file.warnings.addAll(warnings);
+            return new NodeConfig(file.given, file.warnings);
+        }
         if (!ITEMS.containsKey(name)) {
             throw new IllegalArgumentException("setting '" + name + "' is not known");
         }

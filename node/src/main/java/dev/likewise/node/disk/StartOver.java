@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Instant;
+import dev.likewise.node.engine.SystemClock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,7 @@ final class StartOver {
      * two nodes made from one disk image differ.
      */
     static ReplicaId newReplica(String region, String node) {
-        long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        long micros = new SystemClock().wallMicros();
         return ReplicaId.of(
                 region, node, Long.toString(micros, RADIX) + Long.toString(RANDOM.nextLong() & Long.MAX_VALUE, RADIX));
     }

@@ -94,24 +94,24 @@ public final class TestCluster implements AutoCloseable {
     /** Taps; the answer comes when the tap is durable. */
     public static CompletableFuture<TapResult> tap(Node node, String post, String user, boolean like) {
         CompletableFuture<TapResult> answer = new CompletableFuture<>();
-        PendingTap pending = new PendingTap(TapRequest.plain(RegisterKey.like(post, user), like, TapRequest.Age.now())) {
-            @Override
-            public Executor executor() {
-                return Runnable::run;
-            }
+        PendingTap pending =
+                new PendingTap(TapRequest.plain(RegisterKey.like(post, user), like, TapRequest.Age.now())) {
+                    @Override
+                    public Executor executor() {
+                        return Runnable::run;
+                    }
 
-            @Override
-            public void complete(TapResult result) {
-                answer.complete(result);
-            }
+                    @Override
+                    public void complete(TapResult result) {
+                        answer.complete(result);
+                    }
 
-            @Override
-            public void fail(String reason) {
-                answer.completeExceptionally(new IllegalStateException(reason));
-            }
-        };
-        Accepted accepted =
-                node.taps().submit(pending);
+                    @Override
+                    public void fail(String reason) {
+                        answer.completeExceptionally(new IllegalStateException(reason));
+                    }
+                };
+        Accepted accepted = node.taps().submit(pending);
         if (accepted != Accepted.TAKEN) {
             throw new AssertionError(accepted + " " + node.taps().refusal());
         }

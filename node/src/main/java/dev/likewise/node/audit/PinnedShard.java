@@ -10,6 +10,7 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * A shard at one moment, which later commits do not change. Must be closed.
  *

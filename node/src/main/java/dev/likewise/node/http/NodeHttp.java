@@ -192,13 +192,7 @@ public final class NodeHttp implements AutoCloseable {
         Optional<Tls> certificate = tls.isPresent() ? Optional.of(Tls.open(tls.get())) : Optional.empty();
         try {
             return new HttpServer(
-                    loops,
-                    address,
-                    dispatcher,
-                    common,
-                    settings.timeouts(),
-                    backend.clock(),
-                    certificate);
+                    loops, address, dispatcher, common, settings.timeouts(), backend.clock(), certificate);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());
         }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+
 /** The wire form of a frame: its length in 4 bytes, big-endian, then its bytes. */
 final class FrameCodec {
     static final int LENGTH_BYTES = Integer.BYTES;

@@ -85,8 +85,8 @@ class AutobahnTest {
     void theServerSpeaksWebSocketAsItShould() throws IOException, InterruptedException {
         RouteSpec echo = RouteSpec.get(
                 "/echo",
-                (request, responder) -> responder.respond(
-                        WebSocket.accept(request, Optional.empty(), new Echo(), MESSAGE_BYTES_MAX)));
+                (request, responder) ->
+                        responder.respond(WebSocket.accept(request, Optional.empty(), new Echo(), MESSAGE_BYTES_MAX)));
         Dispatcher dispatcher = new Dispatcher(
                 new Router(List.of(echo)),
                 Gate.OPEN,

@@ -1,8 +1,8 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupName;
-import dev.likewise.node.api.Backups;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +19,11 @@ final class FakeBackups implements Backups {
         asked.add(name);
         return failure == null
                 ? CompletableFuture.completedFuture(new Backup(
-                        FakeNode.SELF, Instant.parse("2026-01-31T09:30:00Z"), 4_096, name.text(), Path.of("/backups/" + name)))
+                        FakeNode.SELF,
+                        Instant.parse("2026-01-31T09:30:00Z"),
+                        4_096,
+                        name.text(),
+                        Path.of("/backups/" + name)))
                 : CompletableFuture.failedFuture(failure);
     }
 }

@@ -1,7 +1,7 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
 import java.util.List;
 import java.util.Map;

@@ -24,8 +24,7 @@ class CountingTest {
     private static final RegisterKey KEY = RegisterKey.like("p", "u");
     private static final Subject POST = KEY.subject();
 
-    private final StepState step =
-            Steps.begin(TestReplica.of("a"), Steps.at(1));
+    private final StepState step = Steps.begin(TestReplica.of("a"), Steps.at(1));
     private final Counting counting = new Counting(
             A,
             new Rules(),

@@ -120,7 +120,8 @@ class DigestScanTest {
         assertThat(DigestScan.bucketOf(RegisterKey.like("p1", "u1"))).isEqualTo(7);
         assertThat(DigestScan.bucketOf(RegisterKey.like("post", "user"))).isEqualTo(23);
         assertThat(DigestScan.bucketOf(RegisterKey.like("päöst 👍", "ユーザー"))).isEqualTo(47);
-        assertThat(DigestScan.bucketOf(new RegisterKey(new Subject(7, "post"), "user"))).isEqualTo(23);
+        assertThat(DigestScan.bucketOf(new RegisterKey(new Subject(7, "post"), "user")))
+                .isEqualTo(23);
     }
 
     @Test

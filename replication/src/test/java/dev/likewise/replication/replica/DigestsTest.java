@@ -497,7 +497,8 @@ class DigestsTest implements TestCluster.Listener {
         ChunkBuilder rows = new ChunkBuilder();
         rows.register(forged, register(A));
         Outcome outcome = cluster.step(
-                B, new Input.Received(A, new Message.DigestRows(DigestScan.bucketOf(forged), true, true, rows.build())));
+                B,
+                new Input.Received(A, new Message.DigestRows(DigestScan.bucketOf(forged), true, true, rows.build())));
 
         assertThat(outcome.sends()).isEmpty();
         assertThat(cluster.get(B).register(forged).isNever()).isTrue();

@@ -200,20 +200,16 @@ class LocalTapsTest {
         HybridTimestamp elsewhere = HybridTimestamp.ofMicros(Steps.at(5_000).wallMicros());
         hear(register(elsewhere, false, Credits.NONE));
 
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind())
-                .isEqualTo(TapResult.Kind.SUPERSEDED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind())
-                .isEqualTo(TapResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 6_000_000).kind()).isEqualTo(TapResult.Kind.SUPERSEDED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 2_000_000).kind()).isEqualTo(TapResult.Kind.CHANGED);
     }
 
     @Test
     void ofTapsThatHaveWaitedHereTheLastOneWins() {
         take(5_000, Steps.like("p", "u"));
 
-        assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind())
-                .isEqualTo(TapResult.Kind.CHANGED);
-        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind())
-                .isEqualTo(TapResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.unlike("p", "u"), 6_000_000).kind()).isEqualTo(TapResult.Kind.CHANGED);
+        assertThat(takeWaited(9_000, Steps.like("p", "u"), 5_000_000).kind()).isEqualTo(TapResult.Kind.CHANGED);
         assertThat(a.register(KEY).present()).isTrue();
     }
 }

@@ -86,7 +86,9 @@ public final class AdminApi {
             pool.run(
                     responder,
                     () -> responder.respond(Response.of(
-                            HttpResponseStatus.OK, open ? OPEN : TEXT, scraper.scrape(open).getBytes(StandardCharsets.UTF_8))));
+                            HttpResponseStatus.OK,
+                            open ? OPEN : TEXT,
+                            scraper.scrape(open).getBytes(StandardCharsets.UTF_8))));
         }
     }
 }

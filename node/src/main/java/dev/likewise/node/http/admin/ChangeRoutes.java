@@ -39,7 +39,8 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
                 .retire(replica)
                 .whenComplete((retired, failure) -> responder.respond(
                         failure == null
-                                ? AdminApi.json(retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
+                                ? AdminApi.json(
+                                        retired.safe() ? HttpResponseStatus.OK : HttpResponseStatus.ACCEPTED, retired)
                                 : new ProblemException(ProblemType.NOT_WRITABLE, "not retired: " + failure.getMessage())
                                         .retryAfter(RETIRE_RETRY_SECONDS)
                                         .response()));
@@ -109,7 +110,8 @@ record ChangeRoutes(NodeView view, Retirements retirements, Backups backups, Aud
             throw new ProblemException(ProblemType.AUDIT_RUNNING, "another audit is under way: see " + location)
                     .with("Location", location);
         }
-        responder.respond(AdminApi.json(HttpResponseStatus.ACCEPTED, find(started.id())).with("Location", location));
+        responder.respond(
+                AdminApi.json(HttpResponseStatus.ACCEPTED, find(started.id())).with("Location", location));
     }
 
     void auditReport(Request request, Responder responder) {

@@ -149,7 +149,9 @@ final class StatusRoutes {
         pool.run(
                 responder,
                 () -> respond(
-                        responder, HttpResponseStatus.OK, new NodeView.Digests(view.self().toString(), view.digests())));
+                        responder,
+                        HttpResponseStatus.OK,
+                        new NodeView.Digests(view.self().toString(), view.digests())));
     }
 
     void top(Request request, Responder responder) {

@@ -40,7 +40,8 @@ final class InspectRoutes {
         Subject post = Subject.post(request.pathId("post"));
         services.credentials().requireScope(request, SCOPE);
         String viewer = request.caller().user();
-        services.respondFromDisk(responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, vectorJson(post, viewer)));
+        services.respondFromDisk(
+                responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, vectorJson(post, viewer)));
     }
 
     private byte[] vectorJson(Subject post, String viewer) {
@@ -122,7 +123,8 @@ final class InspectRoutes {
     void register(Request request, Responder responder) {
         RegisterKey key = RegisterKey.like(request.pathId("post"), request.pathId("user"));
         services.credentials().requireScope(request, SCOPE);
-        services.respondFromDisk(responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, registerJson(key)));
+        services.respondFromDisk(
+                responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, registerJson(key)));
     }
 
     private byte[] registerJson(RegisterKey key) {

@@ -106,7 +106,8 @@ final class TapRoute implements Route {
             JsonBytes json =
                     new JsonBytes(USUAL_BYTES + tap.post().length() + tap.user().length());
             Answers.tap(json.raw('{'), answer).raw('}');
-            Response response = Response.of(created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, Answers.TAP, json)
+            Response response = Response.of(
+                            created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, Answers.TAP, json)
                     .with(Answers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));
             if (tap.strict()) {
                 response.with(TapService.APPLIED, TapService.STRICT);

@@ -4,7 +4,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.WebSocket;
 
 /**
  * A post's count at one moment. Each form is encoded once and shared by all clients, as a plain array that needs no
@@ -14,7 +13,7 @@ final class LiveCount {
     private static final byte[] ID = JsonBytes.ascii("id: ");
     private static final byte[] EVENT = JsonBytes.ascii("\nevent: count\ndata: {\"post\":");
     private static final byte[] EVENT_END = JsonBytes.ascii("}\n\n");
-    private static final byte[] FRAME = JsonBytes.ascii("{\"type\":\"count\",\"post\":");
+    private static final byte[] MESSAGE = JsonBytes.ascii("{\"type\":\"count\",\"post\":");
     private static final int USUAL_BYTES = 128;
 
     private final String post;
@@ -23,7 +22,7 @@ final class LiveCount {
     /** Encoded on first use. A race is harmless: both threads make the same bytes. */
     private volatile byte[] event;
 
-    private volatile byte[] frame;
+    private volatile byte[] message;
 
     /** @param hidden whether the author hides it */
     private LiveCount(String post, long count, boolean hidden) {
@@ -64,22 +63,22 @@ final class LiveCount {
         return event;
     }
 
-    /** The WebSocket frame; do not modify it. */
-    byte[] frame() {
-        if (frame == null) {
-            frame = json().raw('}').toBytes();
+    /** The WebSocket message; do not modify it. */
+    byte[] message() {
+        if (message == null) {
+            message = json().raw('}').toBytes();
         }
-        return frame;
+        return message;
     }
 
-    /** The frame for one user whose like has changed. */
-    byte[] frame(boolean liked) {
+    /** The message for one user whose like has changed. */
+    byte[] message(boolean liked) {
         return Answers.liked(json(), liked).raw('}').toBytes();
     }
 
     private JsonBytes json() {
         JsonBytes text = new JsonBytes(USUAL_BYTES + post.length());
-        return Answers.count(text.raw(FRAME).string(post).raw(','), count);
+        return Answers.count(text.raw(MESSAGE).string(post).raw(','), count);
     }
 
     /** Whether both have the same number and the same hidden flag. */

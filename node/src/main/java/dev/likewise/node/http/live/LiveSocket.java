@@ -103,7 +103,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         if (user() != null) {
             hub.enter(user(), this);
         }
-        send(SocketFrames.hello(services.view(), user(), hub.settings(), postsMax()));
+        send(SocketMessages.hello(services.view(), user(), hub.settings(), postsMax()));
     }
 
     private String user() {
@@ -115,8 +115,8 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         return gateway ? hub.settings().gatewayPostsMax() : hub.settings().postsMax();
     }
 
-    private void send(byte[] frame) {
-        socket.write(frame);
+    private void send(byte[] message) {
+        socket.write(message);
         socket.flush();
     }
 
@@ -262,7 +262,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
 
     private void refuse(ProblemException problem, String id) {
         services.counters().sheds().count(problem.shed());
-        send(SocketFrames.error(problem, id));
+        send(SocketMessages.error(problem, id));
     }
 
     private void updateReading() {
@@ -281,12 +281,12 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
 
     @Override
     public byte[] shown(LiveCount count, Boolean liked) {
-        return liked == null ? count.frame() : count.frame(liked);
+        return liked == null ? count.message() : count.message(liked);
     }
 
     @Override
     public byte[] hidden(String post, Boolean liked) {
-        return SocketFrames.hidden(post, liked);
+        return SocketMessages.hidden(post, liked);
     }
 
     @Override
@@ -308,7 +308,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
 
     @Override
     public void draining() {
-        send(SocketFrames.bye(Sink.retryMillis()));
+        send(SocketMessages.bye(Sink.retryMillis()));
         socket.close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE, "the node stops");
     }
 
@@ -352,7 +352,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             executor().execute(() -> {
                 services.counters().taps().count(Via.SOCKET, like, answer.counted());
                 session = answer.addTo(session);
-                send(SocketFrames.ack(id, answer, SessionToken.encode(user(), session)));
+                send(SocketMessages.ack(id, answer, SessionToken.encode(user(), session)));
                 finish();
             });
         }

@@ -1,8 +1,8 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;

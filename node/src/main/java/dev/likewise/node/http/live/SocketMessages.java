@@ -7,8 +7,8 @@ import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 
-/** The frames of a socket, except visible counts; see {@code docs/live.schema.json}. */
-final class SocketFrames {
+/** The messages of a socket, except visible counts; see {@code docs/live.schema.json}. */
+final class SocketMessages {
     private static final byte[] HELLO = JsonBytes.ascii("{\"type\":\"hello\",\"region\":");
     private static final byte[] NODE = JsonBytes.ascii(",\"node\":");
     private static final byte[] USER = JsonBytes.ascii(",\"user\":");
@@ -28,7 +28,7 @@ final class SocketFrames {
     private static final int USUAL_BYTES = 256;
     private static final int SESSION_BYTES = 512;
 
-    private SocketFrames() {}
+    private SocketMessages() {}
 
     /** @param user {@code null} for an anonymous client */
     static byte[] hello(NodeView view, String user, LiveSettings settings, int postsMax) {

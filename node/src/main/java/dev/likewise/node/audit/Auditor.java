@@ -144,7 +144,6 @@ public final class Auditor implements Audits, AutoCloseable {
 
     /** The next audit, waiting until it is due; {@code null} when the node stops. */
     private synchronized Job next() {
-        running = null;
         while (!stopping && waiting == null && !round.isDue(nanos.getAsLong())) {
             try {
                 // At least a millisecond, as 0 would be for ever.
@@ -201,6 +200,8 @@ public final class Auditor implements Audits, AutoCloseable {
 
     private synchronized void end(Job job, State state, String detail) {
         job.findings.end(state, detail, clock.instant());
+        // Under the same lock: a client that sees the end must be able to start the next audit.
+        running = null;
         if (job.findings.isBackground()) {
             round.ended(state == State.DONE, nanos.getAsLong());
         }

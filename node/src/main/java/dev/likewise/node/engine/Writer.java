@@ -278,7 +278,7 @@ final class Writer implements Runnable {
 
     /**
      * When a writer ticks its shards. All writers of a node tick at the same moments, so that idle shards cause one
-     * write a writer and one sync a node. Only the writer uses this.
+     * write per writer and one sync per node. Only the writer uses this.
      */
     static final class TickSchedule {
         private final long periodMillis;

@@ -41,7 +41,7 @@ final class Counting {
     }
 
     /**
-     * Replaces the register of a loaded key.
+     * Replaces the register of a loaded key, and moves the own column by {@code CountingRule.correction}.
      *
      * @return by how much the own column has moved
      */

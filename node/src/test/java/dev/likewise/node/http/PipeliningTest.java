@@ -172,4 +172,18 @@ class PipeliningTest {
             assertThat(client.send("{}").answer().status()).isEqualTo(201);
         }
     }
+
+    @Test
+    void aClientThatEndsItsSideWhileTheServerDoesNotReadGetsAllAnswers() throws InterruptedException {
+        int many = 2 * Limits.DEFAULT.pipelinedMax();
+        try (RawClient client = running.raw()) {
+            client.send("POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(many))
+                    .endOutput();
+            for (int i = 0; i < many; i++) {
+                takeWaiting(1).get(0).run();
+                assertThat(client.answer().status()).isEqualTo(i == 0 ? 201 : 200);
+            }
+            assertThat(client.rest()).isEmpty();
+        }
+    }
 }

@@ -3,6 +3,7 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -85,6 +86,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the connection ends when its open requests are answered. */
     boolean isEnding() {
         return draining || inputEnded;
+    }
+
+    boolean hasInputEnded() {
+        return inputEnded;
     }
 
     /** Whether the client waited for an answer and then closed its side. */
@@ -198,7 +203,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Gives the client the linger time to close its side. */
     void linger() {
         lingering.start();
-        channel.config().setAutoRead(true);
+        setReading(channel, true);
+    }
+
+    /** Pauses or resumes reading. With epoll, resuming a socket whose input has ended would throw. */
+    static void setReading(Channel channel, boolean reading) {
+        if (channel.config().isAutoRead() != reading
+                && !(channel instanceof SocketChannel socket && socket.isInputShutdown())) {
+            channel.config().setAutoRead(reading);
+        }
     }
 
     private void checkDeadlines() {

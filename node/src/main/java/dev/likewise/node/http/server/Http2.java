@@ -28,11 +28,13 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2FrameStream;
 import io.netty.handler.codec.http2.Http2FrameStreamException;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.Http2StreamChannel;
@@ -77,6 +79,7 @@ final class Http2 extends ChannelDuplexHandler {
     private final Map<Http2Stream, Channel> streams = new HashMap<>();
     private final ChannelFutureListener onPieceSent = sent -> pieceSent();
     private ChannelHandlerContext context;
+    private Http2FrameStream resetByClient;
     private int unsentPieces;
     private boolean goneAway;
 
@@ -182,9 +185,22 @@ final class Http2 extends ChannelDuplexHandler {
         }
     }
 
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object frame) {
+        if (frame instanceof Http2ResetFrame reset) {
+            resetByClient = reset.stream();
+        }
+        ctx.fireChannelRead(frame);
+    }
+
     /** Watches data that waits for the client's window or its socket. */
     @Override
     public void write(ChannelHandlerContext ctx, Object frame, ChannelPromise promise) {
+        if (frame instanceof Http2ResetFrame reset && reset.stream() == resetByClient) {
+            // Netty cancels a stream whose queued data fails. A reset must not answer a reset: RFC 9113, section 5.4.2.
+            promise.setSuccess();
+            return;
+        }
         if (!(frame instanceof Http2DataFrame data)) {
             ctx.write(frame, promise);
             return;

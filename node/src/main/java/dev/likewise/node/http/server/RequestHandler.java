@@ -1,7 +1,6 @@
 package dev.likewise.node.http.server;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -167,14 +166,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         if (takesRequests || !open.isEmpty()) {
             // The oldest request must be able to complete, even where only one may be open.
             boolean hasRoom = open.size() < server.limits().pipelinedMax() || receiving == open.peek();
-            setReading(hasRoom && context.channel().isWritable());
-        }
-    }
-
-    private void setReading(boolean reading) {
-        ChannelConfig config = context.channel().config();
-        if (config.isAutoRead() != reading) {
-            config.setAutoRead(reading);
+            Connection.setReading(
+                    context.channel(), hasRoom && context.channel().isWritable());
         }
     }
 
@@ -252,7 +245,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             }
         }
         open.clear();
-        setReading(true);
+        Connection.setReading(context.channel(), true);
     }
 
     @Override

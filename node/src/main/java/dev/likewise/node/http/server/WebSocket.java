@@ -154,7 +154,9 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
             return;
         }
         updateReading();
-        if (connection.isEnding()) {
+        if (connection.hasInputEnded()) {
+            connection.close();
+        } else if (connection.isEnding()) {
             handler.draining();
         }
         flush();
@@ -206,7 +208,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private void updateReading() {
-        context.channel().config().setAutoRead(ended || (wantsMessages && isWritable()));
+        Connection.setReading(context.channel(), ended || (wantsMessages && isWritable()));
     }
 
     /** A {@link System#nanoTime} before the arrival of the message that is read now. */

@@ -64,7 +64,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final InetAddress client;
     private final Sweeper sweeper;
     private ChannelHandlerContext context;
-    private boolean draining;
     private boolean inputEnded;
     private boolean givenUp;
 
@@ -85,7 +84,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether the connection ends when its open requests are answered. */
     boolean isEnding() {
-        return draining || inputEnded;
+        return server.isDraining() || inputEnded;
     }
 
     boolean hasInputEnded() {
@@ -132,7 +131,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        draining |= event == Event.DRAIN;
         ctx.fireUserEventTriggered(event);
         if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
             inputEnded = true;

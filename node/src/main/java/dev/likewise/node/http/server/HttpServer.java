@@ -162,6 +162,10 @@ public final class HttpServer implements AutoCloseable {
         return dispatcher.limits();
     }
 
+    boolean isDraining() {
+        return draining;
+    }
+
     Timeouts timeouts() {
         return timeouts;
     }

@@ -17,6 +17,7 @@ public final class NodeProcess implements AutoCloseable {
     private final Path home;
     private final Path data;
     private final String region;
+    private final String name;
     private final String host;
     private final int http;
     private final int admin;
@@ -39,18 +40,28 @@ public final class NodeProcess implements AutoCloseable {
         this(home, data, region, "127.0.0.1");
     }
 
+    public NodeProcess(Path home, Path data, String region, String host) {
+        this(home, data, region, region + "-1", host);
+    }
+
+    /** A node with any name. Its data directory is {@code data-NAME} in {@code home}. */
+    NodeProcess(Path home, String region, String name) {
+        this(home, home.resolve("data-" + name), region, name, "127.0.0.1");
+    }
+
     /**
      * Does not start the node yet.
      *
      * @param home the directory for the node's log
      * @param data the data directory
-     * @param region the node is called {@code region-1}
+     * @param name the node's name; the log is {@code NAME.log}
      * @param host the loopback address on which the node listens, and from which it dials
      */
-    public NodeProcess(Path home, Path data, String region, String host) {
+    public NodeProcess(Path home, Path data, String region, String name, String host) {
         this.home = home;
         this.data = data;
         this.region = region;
+        this.name = name;
         this.host = host;
         this.http = freePort(host);
         this.admin = freePort(host);
@@ -82,13 +93,13 @@ public final class NodeProcess implements AutoCloseable {
 
     private void start(List<NodeProcess> peers, List<String> more) {
         if (closed) {
-            throw new IllegalStateException(region + " is closed");
+            throw new IllegalStateException(name + " is closed");
         }
         List<String> arguments = new ArrayList<>(List.of(
                 "node",
                 "--cluster=process-test",
                 "--region=" + region,
-                "--name=" + region + "-1",
+                "--name=" + name,
                 "--data=" + data,
                 "--http=" + host + ":" + http,
                 "--admin=" + host + ":" + admin,
@@ -98,7 +109,7 @@ public final class NodeProcess implements AutoCloseable {
         peers.stream()
                 .filter(peer -> peer != this)
                 .forEach(peer -> arguments.add("--peer=" + peer.host + ":" + peer.gossip));
-        child = Child.run(home.resolve(region + ".log"), wrapper, arguments);
+        child = Child.run(home.resolve(name + ".log"), wrapper, arguments);
         starts++;
     }
 
@@ -117,6 +128,14 @@ public final class NodeProcess implements AutoCloseable {
     public NodeProcess under(String... command) {
         wrapper = List.of(command);
         return this;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Path data() {
+        return data;
     }
 
     public String host() {

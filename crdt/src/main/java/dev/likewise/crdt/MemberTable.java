@@ -1,6 +1,7 @@
 package dev.likewise.crdt;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,6 +50,15 @@ public final class MemberTable {
     /** The replicas that are not retired, sorted. */
     public Set<ReplicaId> active() {
         return ids(false);
+    }
+
+    /** The other active replicas with the region and the node name of this one, sorted. */
+    public List<ReplicaId> namesakes(ReplicaId id) {
+        return active().stream()
+                .filter(other -> !other.equals(id)
+                        && other.region().equals(id.region())
+                        && other.node().equals(id.node()))
+                .toList();
     }
 
     /** The retired replicas, sorted. */

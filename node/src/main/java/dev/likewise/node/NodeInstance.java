@@ -86,6 +86,7 @@ final class NodeInstance implements AutoCloseable {
     private final HttpBackend backend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile boolean joining;
+    private volatile boolean seeksFormerLives;
     private volatile boolean serving = true;
     private volatile NodeHttp http;
     private InetSocketAddress gossipAddress;
@@ -138,7 +139,8 @@ final class NodeInstance implements AutoCloseable {
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SplittableRandom());
-        warnings = new Warnings(this::servers, links, Clock.systemUTC());
+        seeksFormerLives = home.files().mayHaveFormerLives();
+        warnings = new Warnings(this::servers, links, this::namesakes, Clock.systemUTC());
         View view = new View();
         HttpCounters counters = new HttpCounters();
         metrics = new NodeMetrics(sources(view, counters));
@@ -232,6 +234,8 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private void begin() throws IOException {
+        // A quick join ends within this method, and then starts the recovery of taps itself.
+        boolean joins = joining;
         engine.start();
         http = NodeHttp.start(HttpSettings.of(config), backend, regions.map(each -> (Neighbours) each));
         if (joining) {
@@ -251,7 +255,7 @@ final class NodeInstance implements AutoCloseable {
         auditor.start();
         watch.start();
         warnings.start();
-        if (!joining) {
+        if (!joins) {
             tapRecovery.start();
         }
         LOG.info(
@@ -297,7 +301,7 @@ final class NodeInstance implements AutoCloseable {
                 .node()
                 .advertiseHttp()
                 .orElseGet(() -> scheme + "://" + Addresses.advertised(httpAddress()));
-        return new Gossip(
+        Gossip gossip = new Gossip(
                 config.gossip(),
                 engine.self(),
                 new Member(0, List.of(link), List.of(url), false),
@@ -305,6 +309,24 @@ final class NodeInstance implements AutoCloseable {
                 engine::views,
                 new SplittableRandom(),
                 driver);
+        if (seeksFormerLives) {
+            gossip.retireFormerLives(this::formerLivesRetired);
+        }
+        return gossip;
+    }
+
+    private void formerLivesRetired() {
+        seeksFormerLives = false;
+        try {
+            home.files().noteFormerLivesRetired();
+        } catch (UncheckedIOException e) {
+            LOG.warn("The disk fails, so this node looks for its former lives again at its next start", e);
+        }
+    }
+
+    /** The other members with this node's name, unless this node may still retire them. */
+    private List<ReplicaId> namesakes() {
+        return seeksFormerLives ? List.of() : engine.members().namesakes(engine.self());
     }
 
     /** Both servers; empty before their start and once the node stops. */

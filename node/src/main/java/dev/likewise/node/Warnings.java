@@ -1,5 +1,6 @@
 package dev.likewise.node;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.peer.PeerLinks;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
@@ -30,6 +31,7 @@ final class Warnings implements AutoCloseable {
 
     private final Supplier<Optional<NodeHttp>> http;
     private final PeerLinks links;
+    private final Supplier<List<ReplicaId>> namesakes;
     private final Clock clock;
     private final Map<String, Instant> said = new HashMap<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -38,10 +40,14 @@ final class Warnings implements AutoCloseable {
         return looking;
     });
 
-    /** @param http the servers; empty while there are none */
-    Warnings(Supplier<Optional<NodeHttp>> http, PeerLinks links, Clock clock) {
+    /**
+     * @param http the servers; empty while there are none
+     * @param namesakes the other members with this node's region and name
+     */
+    Warnings(Supplier<Optional<NodeHttp>> http, PeerLinks links, Supplier<List<ReplicaId>> namesakes, Clock clock) {
         this.http = http;
         this.links = links;
+        this.namesakes = namesakes;
         this.clock = clock;
     }
 
@@ -73,9 +79,16 @@ final class Warnings implements AutoCloseable {
                         fileTroubles().stream()
                                 .map(why ->
                                         why + "; what was read before still holds, until this node is started again"),
-                        http.get().flatMap(NodeHttp::limitsHint).stream())
+                        http.get().flatMap(NodeHttp::limitsHint).stream(),
+                        namesakes.get().stream().map(Warnings::sameName))
                 .flatMap(each -> each)
                 .toList();
+    }
+
+    private static String sameName(ReplicaId other) {
+        return "the member " + other + " has the same region and name as this node. If its disk is gone, run"
+                + " 'likewise retire " + other + "'. If both nodes run, stop one, retire it, and start it with"
+                + " another name and an empty directory";
     }
 
     /** Logs the warnings that were not logged within a day. */

@@ -11,6 +11,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.config.NodeConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -127,6 +129,37 @@ class RetireTest {
 
             await().atMost(LIMIT).until(() -> !us.view().digests().equals(before));
             assertThat(count(us, "p")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anEmptyNodeRetiresItsFormerLifeAndTheOldDiskRetiresNothing() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.found("us");
+            NodeConfig oldDisk = cluster.config("eu");
+            NodeConfig newDisk = oldDisk.with("data", dir.resolve("new").toString());
+            ReplicaId first = cluster.found("eu").view().self();
+            likes(cluster.get("eu"), 0, 50);
+            cluster.awaitConverged();
+            cluster.stop("eu");
+
+            // The task outlives a restart.
+            Node.start(newDisk.with("peer", "127.0.0.1:1")).close();
+            Node eu = cluster.start(newDisk);
+            ReplicaId second = eu.view().self();
+            await().atMost(LIMIT).until(() -> us.view().members().isRetired(first));
+            await().atMost(LIMIT).until(() -> !Files.exists(dir.resolve("new/former-lives")));
+            TestCluster.awaitTotals(50, us, eu);
+            assertThat(eu.view().warnings()).isEmpty();
+
+            try (Node back = Node.start(oldDisk)) {
+                await().atMost(LIMIT).until(() -> !back.view().self().equals(first));
+                await().atMost(LIMIT)
+                        .untilAsserted(() -> assertThat(back.view().warnings())
+                                .anyMatch(warning -> warning.contains(second + " has the same region and name")));
+
+                assertThat(back.view().members().retired()).containsExactly(first);
+            }
         }
     }
 }

@@ -107,7 +107,7 @@ class WarningsTest {
     void whatWasSaidIsSaidAgainADayLaterAndNotBefore() {
         MovedClock clock = new MovedClock();
         try (CapturedLog log = new CapturedLog();
-                Warnings warnings = new Warnings(Optional::empty, null, clock)) {
+                Warnings warnings = new Warnings(Optional::empty, null, List::of, clock)) {
             warnings.log(List.of(FIRST));
             clock.now = clock.now.plus(Duration.ofHours(23));
             warnings.log(List.of(FIRST, SECOND));

@@ -22,6 +22,7 @@ import java.util.Optional;
  * <ul>
  *   <li>{@code joining}: the node is empty and has not yet fetched its cluster's data, or it is a founder that has
  *       not met a peer yet; the content tells which
+ *   <li>{@code former-lives}: the node began with an empty directory, and has not yet retired its former lives
  *   <li>{@code starting-over}: see {@link StartOver}
  *   <li>{@code unsent}: stores set aside whose taps are still to be recovered, see {@link TapRecovery}
  *   <li>{@code set-aside/INCARNATION}: a store that was set aside, with the reason and the recovery report; a second
@@ -36,6 +37,7 @@ public final class DataFiles {
     private static final String JOINING = "joining";
     private static final String AS_ONE_OF_THE_FIRST =
             "This node is one of its cluster's first, if nobody has anything yet.";
+    private static final String FORMER_LIVES = "former-lives";
     private static final String BACKED_UP = "backed-up";
     private static final String RESTORING = "restoring";
 
@@ -129,6 +131,19 @@ public final class DataFiles {
 
     public void noteJoined() {
         delete(JOINING);
+    }
+
+    void noteBeganEmpty() {
+        write(FORMER_LIVES, List.of("This node began empty. It has yet to retire earlier replicas with its name."));
+    }
+
+    /** Whether the node began with an empty directory, and has not yet retired its former lives. */
+    public boolean mayHaveFormerLives() {
+        return Files.exists(dir.resolve(FORMER_LIVES));
+    }
+
+    public void noteFormerLivesRetired() {
+        delete(FORMER_LIVES);
     }
 
     /** Names of the stores set aside whose taps are not recovered yet, the oldest first. */

@@ -26,7 +26,7 @@ import java.util.Set;
 public final class DataHome {
     /** Left by an unfinished start, or created by the file system. */
     private static final Set<String> OF_UNFINISHED_STARTS =
-            Set.of("joining", "joining.new", "db.new", "backup.new", "lost+found");
+            Set.of("joining", "joining.new", "former-lives", "former-lives.new", "db.new", "backup.new", "lost+found");
 
     private final NodeConfig config;
     private final StoreSettings options;
@@ -120,6 +120,7 @@ public final class DataHome {
             requireEmpty();
             files.noteFounding();
         }
+        files.noteBeganEmpty();
         ReplicaId self = StartOver.newReplica(config.region(), config.name());
         return RocksNodeStore.create(
                         config.data(), new StoreIdentity(config.cluster(), config.placement(), self), options)

@@ -48,6 +48,7 @@ public final class Gossip {
     /** The configured addresses whose node has not been met yet. */
     private final Set<String> unmet;
 
+    private Optional<FormerLives> formerLives = Optional.empty();
     private boolean allMet;
     private long lastLinkId;
     private boolean stopped;
@@ -283,6 +284,7 @@ public final class Gossip {
             return;
         }
         takeMembers(now, members.table());
+        formerLives.ifPresent(lives -> lives.tick(now.ticks(), members.table()).forEach(life -> retire(now, life)));
         sayIfAllMet();
         for (Link link : List.copyOf(links.open())) {
             if (now.ticks() - link.lastHeardTicks() >= settings.linkTimeoutMillis()) {
@@ -348,6 +350,16 @@ public final class Gossip {
     public void retire(Now now, ReplicaId replica) {
         takeMembers(
                 now, members.table().with(replica, members.table().get(replica).asRetired()));
+    }
+
+    /**
+     * This node began with an empty disk, so it retires its {@link FormerLives}. The driver calls this at each start
+     * until {@code whenDone} has run once.
+     *
+     * @param whenDone runs when a peer has stored the retirements, or when there is nothing to retire
+     */
+    public void retireFormerLives(Runnable whenDone) {
+        formerLives = Optional.of(new FormerLives(self, links, settings.linkTimeoutMillis(), whenDone));
     }
 
     /** The connected peers that have reported, and so have stored, that a replica is retired. */

@@ -262,21 +262,29 @@ public final class Replica implements Stepper {
     /**
      * Whether this founding node may begin without a snapshot: all known members have reported that they are empty. A
      * configured peer that it has not met may have data. The node waits for it for the grace time, or without limit
-     * while no peer is connected.
+     * while no peer of another region is connected.
+     *
+     * <p>Empty siblings prove little, because a region can lose all its disks at once. So all of them must have met
+     * their peers, and other regions get the grace time to dial in.
      */
     private boolean mayFound(Now now) {
         boolean othersAreEmpty = members.active().stream()
                 .filter(member -> !member.equals(self))
                 .allMatch(member ->
                         peers.reported(member).map(PeerView::takesNothing).orElse(false));
-        if (!othersAreEmpty || (peers.connected().isEmpty() && !allMet)) {
+        boolean otherRegion =
+                peers.connected().stream().anyMatch(peer -> !peer.peer.region().equals(self.region()));
+        boolean allHaveMetAll = allMet
+                && peers.connected().stream().allMatch(peer -> peer.view().allMet());
+        if (!othersAreEmpty || (!otherRegion && !allHaveMetAll)) {
             emptySince = OptionalLong.empty();
             return false;
         }
         if (emptySince.isEmpty()) {
             emptySince = OptionalLong.of(now.ticks());
         }
-        return allMet || now.ticks() - emptySince.getAsLong() >= foundingGraceMillis;
+        boolean onlySiblings = !otherRegion && !peers.connected().isEmpty();
+        return (allMet && !onlySiblings) || now.ticks() - emptySince.getAsLong() >= foundingGraceMillis;
     }
 
     private Optional<Commit> commit(StepState step) {

@@ -15,6 +15,7 @@ class FoundingTest {
     private static final ReplicaId A = TestReplica.id("a");
     private static final ReplicaId B = TestReplica.id("b");
     private static final ReplicaId C = TestReplica.id("c");
+    private static final ReplicaId SIBLING = ReplicaId.of(A.region(), "other", "1");
     private static final long GRACE = ReplicaSettings.STANDARD.relayGraceMillis();
 
     private final TestReplica founder = TestReplica.founder(A, ReplicaSettings.STANDARD);
@@ -83,5 +84,42 @@ class FoundingTest {
 
         assertThat(met.sends()).anyMatch(send -> send.to().equals(C) && send.message() instanceof Message.SnapshotPull);
         assertThat(founder.view().pending()).isTrue();
+    }
+
+    @Test
+    void anEmptySiblingDoesNotEndTheWaitForOtherPeers() {
+        founder.step(
+                Steps.at(1),
+                members(SIBLING),
+                new Input.PeerUp(SIBLING, empty().withMembership(Set.of(), true)),
+                new Input.Tick());
+        founder.step(Steps.at(1_000_000), new Input.Tick());
+        assertThat(founder.view().pending()).isTrue();
+    }
+
+    @Test
+    void aFounderWaitsForThePeersOfItsSiblingToo() {
+        founder.step(
+                Steps.at(1),
+                members(SIBLING),
+                new Input.PeerUp(SIBLING, empty()),
+                new Input.AllMet(),
+                new Input.Tick());
+        founder.step(Steps.at(1_000_000), new Input.Tick());
+        assertThat(founder.view().pending()).isTrue();
+    }
+
+    @Test
+    void siblingsWithoutOtherPeersGiveOtherRegionsAMomentToDial() {
+        founder.step(
+                Steps.at(1),
+                members(SIBLING),
+                new Input.PeerUp(SIBLING, empty().withMembership(Set.of(), true)),
+                new Input.AllMet(),
+                new Input.Tick());
+        founder.step(Steps.at(GRACE), new Input.Tick());
+        assertThat(founder.view().pending()).isTrue();
+        founder.step(Steps.at(GRACE + 1), new Input.Tick());
+        assertThat(founder.view().pending()).isFalse();
     }
 }

@@ -30,7 +30,7 @@ final class Disasters {
     enum Kind {
         /** Retires a running replica. */
         RETIRE,
-        /** Destroys a disk and retires its replica. An empty node may take its place. */
+        /** Destroys a disk. An empty node takes its place and retires the replica, or an operator retires it. */
         LOSE,
         /** Replaces the disk by an older copy, and does not tell the node. */
         ROLL_BACK,
@@ -164,6 +164,7 @@ final class Disasters {
         return node.process() != null
                 && node.process().storeWorks()
                 && !node.process().isJoining()
+                && !node.seeksFormerLives
                 && node.asides().isEmpty();
     }
 
@@ -212,12 +213,17 @@ final class Disasters {
 
     private void lose(SimNode node) {
         world.counters.increment(Counter.LOST);
+        boolean knownToAll = doubtful.isEmpty() && isSound();
         // If the node has started over and has not joined yet, no peer knows that its former replica is gone.
         node.asides().forEach(former -> lost.add(former.id()));
         laws.destroy(node::vanish);
-        lost.add(node.id);
-        afterMillis(1, 2_000, this::retireLost);
-        if (random.coin()) {
+        boolean comesBack = random.coin();
+        // A node that comes back retires its former life itself, if its first peer knows that life.
+        if (!comesBack || !knownToAll) {
+            lost.add(node.id);
+            afterMillis(1, 2_000, this::retireLost);
+        }
+        if (comesBack) {
             afterMillis(1, 3_000, () -> {
                 // Meanwhile a copied disk may have taken the place.
                 if (node.isAbsent()) {

@@ -23,6 +23,9 @@ final class SimNode {
     final DiskFaults faults;
     ReplicaId id;
     List<String> peers;
+    /** Whether the node began with an empty disk, and has not yet retired its former lives. */
+    boolean seeksFormerLives;
+
     private boolean joins;
 
     /** Whether the node is started like the first nodes of a cluster, so that all peers may be empty, too. */
@@ -201,6 +204,7 @@ final class SimNode {
         absent = false;
         begin(MemoryNodeStore.create(store.shards(), faults), id, true);
         founds = random.coin();
+        seeksFormerLives = true;
     }
 
     /** A new machine with this disk. */
@@ -208,6 +212,7 @@ final class SimNode {
         absent = false;
         store = disk;
         id = whose;
+        seeksFormerLives = false;
         joins = false;
     }
 

@@ -66,6 +66,9 @@ final class SimProcess implements LinkDriver {
     }
 
     void start() {
+        if (node.seeksFormerLives) {
+            gossip.retireFormerLives(() -> node.seeksFormerLives = false);
+        }
         tickLinks();
         tickShards();
     }

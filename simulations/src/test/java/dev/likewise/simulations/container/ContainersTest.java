@@ -144,12 +144,14 @@ class ContainersTest {
         String before = replicaOfEu();
         eu().lose();
         like(us(), "lost", 10, 30);
-        us().run("likewise", "retire", before, "--yes");
+
         eu().create(IMAGE, false);
         eu().awaitReady();
         like(eu(), "lost", 25, 40);
         awaitCount("lost", 40);
         assertThat(replicaOfEu()).isNotEqualTo(before);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(us().run("likewise", "members")).containsPattern(before + " +retired"));
         us().run("likewise", "audit", "lost");
     }
 

@@ -87,8 +87,8 @@ final class Attempt extends Input.Tap {
 
     @Override
     public String toString() {
-        return (present() ? "like " : "unlike ") + key().subject().id() + " by " + key().member() + " at "
-                + SimNode.regionOf(node) + (age > 0 ? ", " + age / 1_000 + " ms late" : "")
+        return (present() ? "like " : "unlike ") + key().subject().id() + " by " + key().member() + " at node " + node
+                + (age > 0 ? ", " + age / 1_000 + " ms late" : "")
                 + (session().packed() > 0 ? ", session " + Story.time(session()) : "")
                 + (result == null ? "" : " -> " + result.kind() + " " + Story.register(result.register())) + ", "
                 + state;

@@ -41,7 +41,8 @@ final class CommitLaws {
         for (int node = 0; node < world.plan.nodes(); node++) {
             List<Expected> shards = new ArrayList<>();
             for (int shard = 0; shard < world.shards(); shard++) {
-                shards.add(new Expected(laws.history, shard, SimNode.idOf(node)));
+                shards.add(
+                        new Expected(laws.history, shard, world.plan.regions().idOf(node)));
             }
             expected.add(shards);
             members.add(new HashMap<>());
@@ -131,7 +132,7 @@ final class CommitLaws {
     /** A trim may remove the front of a log, but never an own record that no other node holds durably. */
     private void trimmed(SimNode node, int shard, ReplicaId origin, long last) {
         world.counters.increment(Counter.TRIMS);
-        world.story.tell(node.index, shard, () -> "trims the log of " + origin.region() + " up to #" + last);
+        world.story.tell(node.index, shard, () -> "trims the log of " + Story.name(origin) + " up to #" + last);
         long first = node.store().shard(shard).logExtent(origin).firstSeq();
         if (first != 0 && first <= last) {
             throw new LawBroken(

@@ -34,7 +34,8 @@ final class FaultInjector {
     private void strike(Kind kind, SimNode node, SimNode other) {
         world.counters.increment(kind);
         switch (kind) {
-            case CUT_PAIR, CUT_ONE_WAY, ISOLATE, HEAL_ONE, HEAL_ALL, SLOW, BREAK -> strikeNetwork(kind, node, other);
+            case CUT_PAIR, CUT_ONE_WAY, HEAL_ONE, SLOW -> strikeLinks(kind, node, other);
+            case ISOLATE, HEAL_ALL, BREAK -> strikeNetwork(kind, node, other);
             case CLOCK -> {
                 node.clock.setSkew(skew());
                 world.story.tell(node.index, () -> "clock is off by " + node.clock.skewMicros() + " µs now");
@@ -47,8 +48,17 @@ final class FaultInjector {
         }
     }
 
+    /** Strikes the link between two nodes, or all links between their regions. */
+    private void strikeLinks(Kind kind, SimNode node, SimNode other) {
+        if (world.plan.hasSiblings() && !world.plan.regions().together(node.index, other.index) && random.coin()) {
+            world.regionOf(node).forEach(from -> world.regionOf(other).forEach(to -> strikeNetwork(kind, from, to)));
+        } else {
+            strikeNetwork(kind, node, other);
+        }
+    }
+
     private void strikeNetwork(Kind kind, SimNode node, SimNode other) {
-        world.story.tell(LawBroken.ANY, () -> kind + " " + node.id.region() + " " + other.id.region());
+        world.story.tell(LawBroken.ANY, () -> kind + " " + Story.name(node.id) + " " + Story.name(other.id));
         SimNetwork.Cuts cuts = world.network.cuts;
         switch (kind) {
             case CUT_PAIR -> cuts.cutBoth(node.index, other.index);
@@ -121,7 +131,9 @@ final class FaultInjector {
         if (plan.cutForGood() && world.plan.founders() > 2) {
             int a = random.below(world.plan.founders());
             int b = (a + random.between(1, world.plan.founders() - 1)) % world.plan.founders();
-            world.story.tell(LawBroken.ANY, () -> "cut for good: " + SimNode.regionOf(a) + " " + SimNode.regionOf(b));
+            world.story.tell(
+                    LawBroken.ANY,
+                    () -> "cut for good: " + Story.name(world.node(a).id) + " " + Story.name(world.node(b).id));
             world.network.cuts.cutForGood(a, b);
         }
     }

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param work what users do
  * @param faults which faults come, and how often
  * @param safetyMillis how long faults last, in virtual milliseconds
+ * @param regions which nodes share a region
  */
 record Plan(
         int founders,
@@ -34,7 +36,8 @@ record Plan(
         Network network,
         Work work,
         Faults faults,
-        long safetyMillis) {
+        long safetyMillis,
+        Regions regions) {
     private static final int DAY_MILLIS = 86_400_000;
 
     /** The plan of a seed. Every part is drawn anew, so that no two seeds are alike. */
@@ -42,9 +45,11 @@ record Plan(
         int shards = random.pick(1, 1, 2, 3);
         long safety = random.pick(1_500, 3_000, 6_000, 10_000);
         Driver driver = Driver.draw(random);
+        int founders = random.pick(2, 2, 3, 3, 4, 5);
+        int joiners = random.pick(0, 0, 1, 1, 2);
         return new Plan(
-                random.pick(2, 2, 3, 3, 4, 5),
-                random.pick(0, 0, 1, 1, 2),
+                founders,
+                joiners,
                 new ShardPlacement(shards, random.between(1, shards)),
                 drawReplicas(random, driver),
                 Links.draw(random),
@@ -52,7 +57,8 @@ record Plan(
                 Network.draw(random),
                 Work.draw(random, safety),
                 Faults.draw(random),
-                safety);
+                safety,
+                Regions.draw(random, founders + joiners));
     }
 
     /** A small cluster for a scenario, in which nothing fails but what the scenario breaks. */
@@ -67,7 +73,8 @@ record Plan(
                 Network.CALM,
                 Work.NONE,
                 Faults.NONE,
-                0);
+                0,
+                Regions.ONE_NODE_EACH);
     }
 
     /** Small limits, so that windows close, logs are trimmed and tombstones are purged within seconds. */
@@ -111,36 +118,53 @@ record Plan(
         return founders + joiners;
     }
 
+    /** Whether some region has more than one node. */
+    boolean hasSiblings() {
+        return regions.count() < nodes();
+    }
+
+    Plan with(Regions other) {
+        return new Plan(
+                founders, joiners, placement, replicas, links, driver, network, work, faults, safetyMillis, other);
+    }
+
     Plan withFounders(int others) {
-        return new Plan(others, joiners, placement, replicas, links, driver, network, work, faults, safetyMillis);
+        return new Plan(
+                others, joiners, placement, replicas, links, driver, network, work, faults, safetyMillis, regions);
     }
 
     Plan withJoiners(int others) {
-        return new Plan(founders, others, placement, replicas, links, driver, network, work, faults, safetyMillis);
+        return new Plan(
+                founders, others, placement, replicas, links, driver, network, work, faults, safetyMillis, regions);
     }
 
     Plan with(ShardPlacement other) {
-        return new Plan(founders, joiners, other, replicas, links, driver, network, work, faults, safetyMillis);
+        return new Plan(
+                founders, joiners, other, replicas, links, driver, network, work, faults, safetyMillis, regions);
     }
 
     Plan with(ReplicaSettings other) {
-        return new Plan(founders, joiners, placement, other, links, driver, network, work, faults, safetyMillis);
+        return new Plan(
+                founders, joiners, placement, other, links, driver, network, work, faults, safetyMillis, regions);
     }
 
     Plan with(Network other) {
-        return new Plan(founders, joiners, placement, replicas, links, driver, other, work, faults, safetyMillis);
+        return new Plan(
+                founders, joiners, placement, replicas, links, driver, other, work, faults, safetyMillis, regions);
     }
 
     Plan with(Driver other) {
-        return new Plan(founders, joiners, placement, replicas, links, other, network, work, faults, safetyMillis);
+        return new Plan(
+                founders, joiners, placement, replicas, links, other, network, work, faults, safetyMillis, regions);
     }
 
     Plan with(Work other, long millis) {
-        return new Plan(founders, joiners, placement, replicas, links, driver, network, other, faults, millis);
+        return new Plan(founders, joiners, placement, replicas, links, driver, network, other, faults, millis, regions);
     }
 
     Plan with(Faults other) {
-        return new Plan(founders, joiners, placement, replicas, links, driver, network, work, other, safetyMillis);
+        return new Plan(
+                founders, joiners, placement, replicas, links, driver, network, work, other, safetyMillis, regions);
     }
 
     /**
@@ -162,7 +186,41 @@ record Plan(
     public String toString() {
         return founders + " nodes, " + joiners + " more later, " + placement.shards() + " shards, spread "
                 + placement.spread() + ", " + safetyMillis + " ms, " + replicas + ", " + links + ", " + driver + ", "
-                + network + ", " + work + ", " + faults;
+                + network + ", " + work + ", " + faults + ", " + regions;
+    }
+
+    /**
+     * Which nodes share a region. The nodes go to the regions in turn: of two regions, the first has the nodes 0, 2, 4.
+     *
+     * @param count the most regions
+     * @param delayMaxMicros the longest base delay of a frame within a region
+     */
+    record Regions(int count, int delayMaxMicros) {
+        private static final List<String> NAMES = List.of("af", "ap", "ca", "eu", "me", "sa", "us", "za");
+        private static final int SIBLINGS_PERCENT = 40;
+
+        static final Regions ONE_NODE_EACH = of(NAMES.size());
+
+        static Regions of(int count) {
+            return new Regions(count, 500);
+        }
+
+        /** Up to two or three nodes a region, or one. The number of nodes stays, and so does the schedule's cost. */
+        static Regions draw(Seeded random, int nodes) {
+            int size = random.pick(2, 2, 3);
+            return random.chance(SIBLINGS_PERCENT)
+                    ? new Regions((nodes + size - 1) / size, random.pick(100, 500, 5_000))
+                    : ONE_NODE_EACH;
+        }
+
+        boolean together(int node, int other) {
+            return node % count == other % count;
+        }
+
+        /** The replica id with which a node begins. */
+        ReplicaId idOf(int node) {
+            return ReplicaId.of(NAMES.get(node % count), "n" + (1 + node / count), "1");
+        }
     }
 
     /**
@@ -325,7 +383,7 @@ record Plan(
      * @param skewMicros the largest clock skew at the start
      * @param cutForGood whether one cut outlasts the heal. All nodes still reach each other through others
      * @param absentee whether one node stays down after the heal, until the others are at rest without it
-     * @param movePercent restarts after which a node announces another address. The concounterd address works as well
+     * @param movePercent restarts after which a node announces another address. The configured address works as well
      */
     record Faults(
             int everyMillis,

@@ -100,7 +100,7 @@ final class PurgeLaws {
                         "a tombstone is purged only when every member has it durably",
                         node,
                         shard,
-                        Story.register(register) + " in #" + carried + ", " + other.id.region() + " has "
+                        Story.register(register) + " in #" + carried + ", " + Story.name(other.id) + " has "
                                 + Story.vector(has));
             }
         }

@@ -145,7 +145,7 @@ final class Scenarios {
         cluster.run(1_500);
         cluster.require(
                 "the logs are trimmed under node 2",
-                cluster.shard(0).logExtent(SimNode.idOf(0)).firstSeq() == 0);
+                cluster.shard(0).logExtent(cluster.world.node(0).id).firstSeq() == 0);
     }
 
     private static void middleOfALike(Cluster cluster) {
@@ -319,10 +319,10 @@ final class Scenarios {
         cluster.await(
                 "node 0 trims its log",
                 LIMIT_MILLIS,
-                () -> cluster.shard(0).logExtent(SimNode.idOf(0)).firstSeq() == 0);
+                () -> cluster.shard(0).logExtent(cluster.world.node(0).id).firstSeq() == 0);
         cluster.require(
                 "node 1 still has it",
-                cluster.shard(1).logExtent(SimNode.idOf(0)).firstSeq() > 0);
+                cluster.shard(1).logExtent(cluster.world.node(0).id).firstSeq() > 0);
         cluster.heal(0, 2);
         cluster.await(
                 "a view is taken",

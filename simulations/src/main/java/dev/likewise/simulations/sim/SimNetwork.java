@@ -27,9 +27,9 @@ final class SimNetwork {
         int nodes = world.plan.nodes();
         cuts = new Cuts(nodes);
         baseMicros = new long[nodes][nodes];
-        for (long[] row : baseMicros) {
+        for (int from = 0; from < nodes; from++) {
             for (int to = 0; to < nodes; to++) {
-                row[to] = random.below(plan.delayMaxMicros());
+                baseMicros[from][to] = random.below(delayMaxMicros(from, to));
             }
         }
     }
@@ -40,10 +40,16 @@ final class SimNetwork {
         cuts.healAll();
     }
 
+    private int delayMaxMicros(int from, int to) {
+        Plan.Regions regions = world.plan.regions();
+        boolean siblings = from != to && regions.together(from, to);
+        return siblings ? Math.min(regions.delayMaxMicros(), plan.delayMaxMicros()) : plan.delayMaxMicros();
+    }
+
     /** How long the next frame takes. */
     private long delayMicros(int from, int to) {
         long base = Math.min(baseMicros[from][to], plan.delayMaxMicros());
-        long jitter = plan.ordered() ? 1 + base / 4 : 1 + plan.delayMaxMicros();
+        long jitter = plan.ordered() ? 1 + base / 4 : 1 + delayMaxMicros(from, to);
         return 1 + base + random.between(0, jitter) + cuts.slowMicros[from][to];
     }
 

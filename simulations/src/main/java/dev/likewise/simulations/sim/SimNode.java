@@ -16,7 +16,6 @@ import java.util.OptionalInt;
  * A node that starts over is a new incarnation: it has another replica id and an empty store.
  */
 final class SimNode {
-    private static final List<String> REGIONS = List.of("af", "ap", "ca", "eu", "me", "sa", "us", "za");
 
     final int index;
     final Timeline.Clock clock;
@@ -51,31 +50,24 @@ final class SimNode {
         this.peers = peers;
         this.joins = joins;
         this.random = random;
-        this.id = idOf(index);
+        this.id = world.plan.regions().idOf(index);
         long skewMax = world.plan.faults().skewMicros();
         this.clock = new Timeline.Clock(world.time, random.between(-skewMax, skewMax), random.below(1_000_000));
         this.faults = new DiskFaults(random.split());
         this.store = MemoryNodeStore.create(world.shards(), faults);
     }
 
-    static ReplicaId idOf(int index) {
-        return ReplicaId.of(regionOf(index), "n1", "1");
-    }
-
-    static String regionOf(int index) {
-        return REGIONS.get(index);
-    }
-
+    /** The configured address of a machine. */
     static String addressOf(int index) {
-        return regionOf(index) + ":7000";
+        return "m" + index + ":7000";
     }
 
     /** The address that the node announces. */
     String address() {
-        return moves == 0 ? addressOf(index) : regionOf(index) + ":" + (7_000 + moves);
+        return moves == 0 ? addressOf(index) : "m" + index + ":" + (7_000 + moves);
     }
 
-    /** Whether an address leads to this node: the announced one does, and the concounterd one. */
+    /** Whether an address leads to this node: the announced one does, and the configured one. */
     boolean isAt(String address) {
         return address.equals(address()) || address.equals(addressOf(index));
     }

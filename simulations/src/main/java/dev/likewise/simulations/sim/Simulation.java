@@ -159,7 +159,7 @@ class Simulation {
         StringBuilder state = new StringBuilder();
         for (SimNode node : world.nodes) {
             for (int shard = 0; shard < world.plan.placement().shards(); shard++) {
-                state.append(node.id.region()).append('/').append(shard).append(' ');
+                state.append(Story.name(node.id)).append('/').append(shard).append(' ');
                 if (node.process() == null) {
                     state.append("down");
                 } else {

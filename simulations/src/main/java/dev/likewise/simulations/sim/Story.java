@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.StoredRegister;
@@ -25,13 +26,15 @@ final class Story {
 
     private final boolean told;
     private final Timeline time;
+    private final Plan.Regions regions;
     private final ArrayDeque<Line> lines = new ArrayDeque<>();
     private long digest = 0xcbf29ce484222325L;
 
     /** @param told whether to keep the events */
-    Story(boolean told, Timeline time) {
+    Story(boolean told, Timeline time, Plan.Regions regions) {
         this.told = told;
         this.time = time;
+        this.regions = regions;
     }
 
     /** An event of all shards of a node, or of all nodes with {@link LawBroken#ANY}. */
@@ -62,18 +65,24 @@ final class Story {
     List<String> about(int shard, int most) {
         List<String> relevant = lines.stream()
                 .filter(line -> line.shard() == shard || line.shard() == LawBroken.ANY || shard == LawBroken.ANY)
-                .map(Story::line)
+                .map(this::line)
                 .toList();
         return relevant.subList(Math.max(0, relevant.size() - most), relevant.size());
     }
 
-    private static String line(Line line) {
-        String where = line.node() == LawBroken.ANY ? "--" : SimNode.regionOf(line.node());
+    private String line(Line line) {
+        String where = line.node() == LawBroken.ANY ? "--" : name(regions.idOf(line.node()));
         String shard = line.shard() == LawBroken.ANY ? "  " : "/" + line.shard();
-        return String.format(Locale.ROOT, "%11.3f ms  %s%s  %s", line.micros() / 1_000.0, where, shard, line.text());
+        return String.format(Locale.ROOT, "%11.3f ms %3s%s  %s", line.micros() / 1_000.0, where, shard, line.text());
     }
 
     // ---- values as short text; times count from the start of the schedule ----
+
+    /** "eu" for the first node of a region, "eu2" for the second. */
+    static String name(ReplicaId replica) {
+        return replica.region()
+                + (replica.node().equals("n1") ? "" : replica.node().substring(1));
+    }
 
     /** Milliseconds by a clock without skew, and the counter. */
     static String time(HybridTimestamp time) {
@@ -92,11 +101,11 @@ final class Story {
         StringBuilder credits = new StringBuilder();
         register.credits()
                 .forEach((replica, amount) -> credits.append(credits.isEmpty() ? "" : " ")
-                        .append(replica.region())
+                        .append(name(replica))
                         .append(':')
                         .append(amount));
         return (register.present() ? "liked" : "unliked") + "@"
-                + time(register.stamp().time()) + register.stamp().replica().region() + "{" + credits + "}";
+                + time(register.stamp().time()) + name(register.stamp().replica()) + "{" + credits + "}";
     }
 
     static String stage(List<StageWrite> writes) {
@@ -109,7 +118,7 @@ final class Story {
 
     static String vector(VersionVector vector) {
         return vector.asMap().entrySet().stream()
-                .map(entry -> entry.getKey().region() + ":" + entry.getValue().seq())
+                .map(entry -> name(entry.getKey()) + ":" + entry.getValue().seq())
                 .collect(Collectors.joining(" ", "{", "}"));
     }
 

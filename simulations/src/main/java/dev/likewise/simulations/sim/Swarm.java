@@ -122,7 +122,8 @@ public final class Swarm {
             again.run();
             out.println("  and not when run again: the simulator is not deterministic");
         } catch (LawBroken broken) {
-            String where = broken.node() == LawBroken.ANY ? "" : ", at " + SimNode.regionOf(broken.node());
+            String where =
+                    broken.node() == LawBroken.ANY ? "" : ", at " + Story.name(again.world.node(broken.node()).id);
             out.println("what led to it" + where + ":");
             again.world.story.about(broken.shard(), STORY_LINES).forEach(out::println);
             if (broken.getCause() != null) {
@@ -200,6 +201,7 @@ public final class Swarm {
     private static List<UnaryOperator<Plan>> reductions() {
         List<UnaryOperator<Plan>> all = new ArrayList<>();
         all.add(now -> now.with(Faults.NONE));
+        all.add(now -> now.with(Plan.Regions.ONE_NODE_EACH));
         all.add(now -> now.withJoiners(0));
         all.add(now -> now.withJoiners(Math.max(0, now.joiners() - 1)));
         all.add(now -> now.withFounders(2));

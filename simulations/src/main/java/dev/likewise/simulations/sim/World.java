@@ -65,7 +65,7 @@ final class World {
     World(Plan plan, Mutation mutation, Seeded random, boolean told) {
         this.plan = plan;
         this.mutation = mutation;
-        story = new Story(told, time);
+        story = new Story(told, time, plan.regions());
         laws = new Laws(this);
         judge = laws;
         network = new SimNetwork(this, random.split());
@@ -110,6 +110,13 @@ final class World {
 
     SimNode node(int index) {
         return nodes.get(index);
+    }
+
+    /** The machines in the region of a node, with that node. */
+    List<SimNode> regionOf(SimNode node) {
+        return nodes.stream()
+                .filter(other -> plan.regions().together(node.index, other.index))
+                .toList();
     }
 
     int shards() {

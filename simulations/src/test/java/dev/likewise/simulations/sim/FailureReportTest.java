@@ -19,7 +19,10 @@ class FailureReportTest {
         assertThat(lines[0])
                 .isEqualTo("seed " + found.seed()
                         + ", SOUND_DISKS, breaks a law: audit: the own column is the sum of the own credits");
-        assertThat(lines).as("a story").anyMatch(line -> line.matches(" +[0-9.]+ ms  [a-z]{2}/0  .+"));
+        assertThat(lines)
+                .as("a story")
+                .anyMatch(line ->
+                        line.matches(" +[0-9.]+ ms  [a-z]{2}/" + found.broken().shard() + "  .+"));
         assertThat(lines[lines.length - 2]).isEqualTo("again with: ./likewise sim --seed " + found.seed());
     }
 }

@@ -1913,6 +1913,7 @@ components:
           type: [string, "null"]
           pattern: '^[0-9a-f]{16}@.+$'
         durability:
+          description: "`region` if a second node of the region has the tap on its disk, else `node`"
           type: string
           enum: [node, region]
         current:
@@ -2502,8 +2503,12 @@ components:
           type: string
     BatchOutcome:
       type: object
-      required: [accepted, changed, rejected, version]
+      required: [accepted, changed, rejected, version, durability]
       properties:
+        durability:
+          description: "`region` if a second node of the region has all accepted taps on its disk, else `node`"
+          type: string
+          enum: [node, region]
         accepted:
           type: integer
         changed:

@@ -47,6 +47,16 @@ public final class MemberTable {
         return member != null && !member.retired();
     }
 
+    /** Whether a replica's region has another active member. */
+    public boolean hasSiblingOf(ReplicaId id) {
+        for (ReplicaId other : members.keySet()) {
+            if (other.isSiblingOf(id) && isActive(other)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The replicas that are not retired, sorted. */
     public Set<ReplicaId> active() {
         return ids(false);

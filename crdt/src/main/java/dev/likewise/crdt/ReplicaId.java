@@ -52,6 +52,11 @@ public final class ReplicaId implements Comparable<ReplicaId> {
         return text.substring(regionEnd + 1, nodeEnd);
     }
 
+    /** Whether the other replica is in the same region, and is not this one. */
+    public boolean isSiblingOf(ReplicaId other) {
+        return text.regionMatches(0, other.text, 0, regionEnd + 1) && !equals(other);
+    }
+
     public String incarnation() {
         return text.substring(nodeEnd + 1);
     }

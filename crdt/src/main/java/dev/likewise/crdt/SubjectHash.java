@@ -24,7 +24,8 @@ public final class SubjectHash {
         return mix(hash);
     }
 
-    private static long mix(long hash) {
+    /** The mixer alone: each bit of the argument changes about half of the bits of the result. */
+    public static long mix(long hash) {
         long h = hash;
         h = (h ^ (h >>> 33)) * 0xff51afd7ed558ccdL;
         h = (h ^ (h >>> 33)) * 0xc4ceb9fe1a85ec53L;

@@ -35,6 +35,7 @@ import dev.likewise.node.peer.PeerLinks;
 import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.node.peer.PeerSettings;
 import dev.likewise.node.peer.ShardInbox;
+import dev.likewise.node.peer.SiblingLinks;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
@@ -77,6 +78,7 @@ final class NodeInstance implements AutoCloseable {
     private final SystemClock clock = new SystemClock();
     private final Engine engine;
     private final PeerLinks links;
+    private final SiblingLinks siblings;
     private final Auditor auditor;
     private final TapRecovery tapRecovery;
     private final StoreBackups backups;
@@ -120,12 +122,16 @@ final class NodeInstance implements AutoCloseable {
             joining = true;
             engine.joinFirst(whyJoining(beginning), this::joined);
         }
-        links = new PeerLinks(
-                PeerSettings.of(config),
-                new LocalNode(self, engine::members, engine::views),
+        LocalNode local = new LocalNode(self, engine::members, engine::views);
+        links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox());
+        siblings = new SiblingLinks(
+                config.siblings(),
+                config.placement().shards(),
+                links,
+                local,
                 clock::now,
-                this::gossip,
-                new Inbox());
+                new SiblingLinks.Taking(() -> engine.refusal().isEmpty(), engine::answer));
+        engine.holdAnswersIn(siblings::hold);
         engine.whenForked(links::retireForked);
         auditor = new Auditor(
                 config.settings().audit(),
@@ -149,6 +155,7 @@ final class NodeInstance implements AutoCloseable {
                 engine,
                 engine.reads(),
                 engine.receipts(),
+                siblings,
                 engine.events(),
                 view,
                 auditor,
@@ -164,6 +171,7 @@ final class NodeInstance implements AutoCloseable {
         return new Sources(
                 view,
                 engine,
+                siblings,
                 counters,
                 auditor,
                 config.settings().audit().everyMillis(),
@@ -308,7 +316,8 @@ final class NodeInstance implements AutoCloseable {
                 engine.members(),
                 engine::views,
                 new SplittableRandom(),
-                driver);
+                driver,
+                siblings.region());
         if (seeksFormerLives) {
             gossip.retireFormerLives(this::formerLivesRetired);
         }
@@ -505,6 +514,11 @@ final class NodeInstance implements AutoCloseable {
         @Override
         public List<PeerStatus> peers() {
             return links.status();
+        }
+
+        @Override
+        public RegionStatus region() {
+            return new RegionStatus(config.settings().replication().acks(), siblings.status());
         }
 
         @Override

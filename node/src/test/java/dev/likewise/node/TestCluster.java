@@ -7,6 +7,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,7 +103,7 @@ public final class TestCluster implements AutoCloseable {
                     }
 
                     @Override
-                    public void complete(TapResult result) {
+                    public void complete(TapResult result, Durability durability) {
                         answer.complete(result);
                     }
 

@@ -5,6 +5,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.json.JsonText.Omit;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +41,8 @@ public interface NodeView {
     MemberTable members();
 
     List<PeerStatus> peers();
+
+    RegionStatus region();
 
     /** The durable views of all shards, by number. */
     List<ShardView> shards();
@@ -106,6 +109,14 @@ public interface NodeView {
             return replica.indexOf('/') >= 0;
         }
     }
+
+    /**
+     * The other nodes of this region.
+     *
+     * @param acks the setting: {@code region} or {@code node}
+     * @param siblings those whose link is up
+     */
+    record RegionStatus(String acks, List<Region.SiblingStatus> siblings) {}
 
     /** The digests of all shards: the answer of {@code /v1/admin/state}. */
     record Digests(String replica, List<ShardDigest> shards) {}

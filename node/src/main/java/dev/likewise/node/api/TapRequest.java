@@ -1,9 +1,15 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.SubjectHash;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.replication.replica.Fence;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
 import java.util.Optional;
 
 /**
@@ -15,9 +21,27 @@ import java.util.Optional;
  * @param lastTap the user's last tap on this post, as the client's session knows it; {@code null} without one
  * @param age how old the tap is
  * @param receiptKey the hashed idempotency key; empty if the answer is not kept
+ * @param fence bounds the stamp of a tap that was forwarded
  */
 public record TapRequest(
-        RegisterKey key, boolean like, boolean strict, Session.Tap lastTap, Age age, Optional<ReceiptKey> receiptKey) {
+        RegisterKey key,
+        boolean like,
+        boolean strict,
+        Session.Tap lastTap,
+        Age age,
+        Optional<ReceiptKey> receiptKey,
+        Fence fence) {
+    /** A tap that has not been forwarded. */
+    public TapRequest(
+            RegisterKey key,
+            boolean like,
+            boolean strict,
+            Session.Tap lastTap,
+            Age age,
+            Optional<ReceiptKey> receiptKey) {
+        this(key, like, strict, lastTap, age, receiptKey, Fence.NONE);
+    }
+
     /**
      * The age of a tap, and when the node got it. Both moments are values of {@link System#nanoTime}.
      *
@@ -38,6 +62,11 @@ public record TapRequest(
         return new TapRequest(key, like, false, null, age, Optional.empty());
     }
 
+    /** This tap with another fence. */
+    public TapRequest within(Fence other) {
+        return new TapRequest(key, like, strict, lastTap, age, receiptKey, other);
+    }
+
     public String user() {
         return key.member();
     }
@@ -52,5 +81,31 @@ public record TapRequest(
      */
     public long fingerprint() {
         return SubjectHash.of((like ? "like " : strict ? "strict unlike " : "unlike ") + post());
+    }
+
+    /**
+     * The outcome of this tap, after a replica took it. It describes the change as the user sees it. If the user's last tap has
+     * not arrived here yet, the session gives the earlier state.
+     *
+     * @param result not a refusal
+     * @param columns the columns of the post after the tap
+     */
+    public TapOutcome outcome(TapResult result, PnVector columns) {
+        SessionOverlay before = SessionOverlay.of(result.before(), lastTap);
+        if (result.kind() == TapResult.Kind.SUPERSEDED) {
+            Stamp version = before.bySession() ? Stamp.NEVER : result.register().stamp();
+            return new TapOutcome(
+                    TapOutcome.Kind.SUPERSEDED, before.liked(), version, Math.max(0, columns.raw() + before.delta()));
+        }
+        if (strict && !before.liked()) {
+            return TapOutcome.NOT_LIKED;
+        }
+        TapOutcome.Kind kind = before.liked() == like ? TapOutcome.Kind.UNCHANGED : TapOutcome.Kind.CHANGED;
+        return new TapOutcome(kind, like, result.register().stamp(), columns.count());
+    }
+
+    /** The receipt for an outcome of this tap; empty if the tap has no idempotency key. */
+    public Optional<Receipt> receipt(TapOutcome outcome) {
+        return receiptKey.map(hashed -> new Receipt(user(), hashed, fingerprint(), outcome));
     }
 }

@@ -1,6 +1,8 @@
 package dev.likewise.node.api;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
@@ -18,6 +20,9 @@ public interface Taps {
 
     /** Whether a mailbox is more than half full. Clients with many taps should come later then. */
     boolean isBusy();
+
+    /** False if the process stood still while a tap may have waited. Such a tap is refused (ADR 0015). */
+    boolean knowsAge(TapRequest.Age age);
 
     /** Why this node takes no taps now, in a sentence; empty if it takes them. */
     Optional<String> refusal();
@@ -60,11 +65,16 @@ public interface Taps {
             return request;
         }
 
+        @Override
+        public final Fence fence() {
+            return request.fence();
+        }
+
         /** The event loop that sends the answer. The node hands over all answers for one executor together. */
         public abstract Executor executor();
 
-        /** The result is durable. */
-        public abstract void complete(TapResult result);
+        /** The result is durable, on this node or also on a sibling. */
+        public abstract void complete(TapResult result, Durability durability);
 
         /** The tap may or may not be durable: the store failed, or the node stops. The client should try again. */
         public abstract void fail(String reason);

@@ -3,6 +3,8 @@ package dev.likewise.node.config;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.replication.link.GossipSettings;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ReplicaSettings;
 import java.io.IOException;
 import java.io.Reader;
@@ -293,6 +295,16 @@ public final class NodeConfig {
                 links.linkTimeoutMillis(),
                 links.redialMinMillis(),
                 links.redialMaxMillis());
+    }
+
+    /** The settings for the other nodes of this region. */
+    public Region.Settings siblings() {
+        ReplicationSettings links = settings.replication();
+        return new Region.Settings(
+                Durability.valueOf(links.acks().toUpperCase(Locale.ROOT)),
+                links.acksTimeoutMillis(),
+                links.forwardTimeoutMillis(),
+                links.heartbeatMillis());
     }
 
     /**

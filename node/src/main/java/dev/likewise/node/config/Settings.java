@@ -448,6 +448,30 @@ public record Settings(
     /** Links to other nodes, and how long a node keeps what others may need. */
     public record ReplicationSettings(
             @Setting(
+                    name = "acks",
+                    value = "region",
+                    pattern = "region|node",
+                    help = "When a tap is answered. region: when the other nodes of the region have it on disk too."
+                            + " node: when this node has it on disk.")
+            String acks,
+
+            @Setting(
+                    name = "acks-timeout",
+                    value = "250ms",
+                    range = "10ms to 1min",
+                    help = "How long an answer waits for the other nodes of the region. After that it says"
+                            + " durability node.")
+            long acksTimeoutMillis,
+
+            @Setting(
+                    name = "forward-timeout",
+                    value = "150ms",
+                    range = "10ms to 1min",
+                    help = "How long a request waits for its user's home node. After that the next node of the"
+                            + " region takes it.")
+            long forwardTimeoutMillis,
+
+            @Setting(
                     name = "max-clock-drift",
                     value = "500ms",
                     range = "0ms to 1h",

@@ -10,6 +10,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.StoreException;
@@ -170,7 +171,7 @@ public final class TapRecovery implements AutoCloseable {
             }
 
             @Override
-            public void complete(TapResult result) {
+            public void complete(TapResult result, Durability durability) {
                 try {
                     report.taken(tap, result);
                 } catch (UncheckedIOException e) {

@@ -9,8 +9,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
@@ -18,12 +17,14 @@ import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.node.engine.Writer.PauseWatch;
 import dev.likewise.replication.driver.Effects.ShardSend;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Outcome.Fault;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -103,8 +105,8 @@ public final class Engine implements Taps {
         recovery = new StoreRecovery(store, reopen, refusals, settings.storeRetryMillis(), new RecoveryHooks());
         sync = new SyncStage(counts, views, counters, this::durable, sends -> links.accept(sends));
         syncThread = new Thread(sync, "likewise-sync");
-        Writer.Context context = new Writer.Context(
-                settings, placement.spread() > 1, clock, pauses, recovery, replicas, views, sync, counters);
+        Writer.Context context =
+                new Writer.Context(settings, self, clock, pauses, recovery, replicas, views, sync, counters);
         int n = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < n; i++) {
             int first = i;
@@ -155,6 +157,12 @@ public final class Engine implements Taps {
     }
 
     @Override
+    public boolean knowsAge(TapRequest.Age age) {
+        pauses.look();
+        return pauses.knowsAge(age);
+    }
+
+    @Override
     public Optional<String> refusal() {
         return refusals.forTaps();
     }
@@ -183,6 +191,19 @@ public final class Engine implements Taps {
     /** Sets the target of messages to peers; earlier messages are lost. The target must not block. */
     public void sendTo(Consumer<List<ShardSend>> target) {
         links = target;
+    }
+
+    /**
+     * Sets who may delay answers. The holder gets all durable steps before their messages leave, and must not block. If
+     * it returns true, it calls {@link #answer} for their taps later.
+     */
+    public void holdAnswersIn(Predicate<List<Outcome>> holder) {
+        sync.holdAnswersIn(holder);
+    }
+
+    /** Completes taps that were held. Never blocks. */
+    public void answer(List<Outcome.Reply> replies, Durability durability) {
+        sync.answer(replies, durability);
     }
 
     /**
@@ -387,7 +408,13 @@ public final class Engine implements Taps {
     }
 
     public Receipts receipts() {
-        return new StoredReceipts();
+        return (user, key) -> {
+            Generation now = recovery.current();
+            Optional<Receipt> found = now.read(store -> store.receipt(user, key));
+            // After a failure, the receipt may be written but not durable.
+            now.requireWorking();
+            return found;
+        };
     }
 
     public EventLog events() {
@@ -446,36 +473,6 @@ public final class Engine implements Taps {
     /** The digests of all shards, by number; blocks for reading the whole store. */
     public List<ShardDigest> digests() {
         return digests.of(store());
-    }
-
-    /** The receipts in the current store. */
-    private final class StoredReceipts implements Receipts {
-        @Override
-        public Optional<Receipt> find(String user, ReceiptKey key) {
-            Generation now = recovery.current();
-            Optional<Receipt> found = now.read(store -> store.receipt(user, key));
-            // After a failure, the receipt may be written but not durable.
-            now.requireWorking();
-            return found;
-        }
-
-        @Override
-        public void save(Receipt receipt) {
-            Generation now = recovery.current();
-            now.requireWorking();
-            try {
-                now.store().commit(List.of(), List.of(receipt), TimeUnit.MICROSECONDS.toMillis(clock.wallMicros()));
-            } catch (StoreException e) {
-                now.fail(Generation.Cause.WRITE, e);
-                throw e;
-            }
-            try {
-                now.store().sync();
-            } catch (StoreException e) {
-                now.fail(Generation.Cause.SYNC, e);
-                throw e;
-            }
-        }
     }
 
     /** Whether this node takes taps, and why not. Safe for all threads; asking costs one volatile read. */

@@ -1,6 +1,7 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.Stamp;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.concurrent.atomic.LongAdder;
@@ -9,7 +10,8 @@ import java.util.stream.Stream;
 /** Counters of the write path, for metrics and for the drain at the stop. Safe for all threads. */
 public final class EngineCounters {
     final LongAdder tapsTaken = new LongAdder();
-    final LongAdder tapsAnswered = new LongAdder();
+    final LongAdder tapsOnNode = new LongAdder();
+    final LongAdder tapsInRegion = new LongAdder();
     final LongAdder tapsFailed = new LongAdder();
     final LongAdder tapsShed = new LongAdder();
     final LongAdder commits = new LongAdder();
@@ -60,7 +62,12 @@ public final class EngineCounters {
 
     /** Taps that were answered with a result. */
     public long tapsAnswered() {
-        return tapsAnswered.sum();
+        return tapsOnNode.sum() + tapsInRegion.sum();
+    }
+
+    /** Taps that were answered with this durability. */
+    public long tapsAnswered(Durability durability) {
+        return (durability == Durability.REGION ? tapsInRegion : tapsOnNode).sum();
     }
 
     /** Taps that were answered with a failure. */
@@ -136,7 +143,7 @@ public final class EngineCounters {
     /** Whether every tap is answered; reliable only while no new taps are taken. */
     boolean allAnswered() {
         // Sum the answers first: a tap between the two sums then counts as unanswered.
-        long answered = tapsAnswered.sum() + tapsFailed.sum();
+        long answered = tapsAnswered() + tapsFailed.sum();
         return tapsTaken.sum() <= answered;
     }
 

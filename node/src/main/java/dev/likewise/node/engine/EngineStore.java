@@ -1,18 +1,15 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A store that also keeps receipts and can recover from failures. Receipts belong to this node alone: replicas neither
- * read nor send them.
- */
+/** A store that also keeps receipts and can recover from failures. */
 public interface EngineStore extends NodeStore {
     /**
      * Like {@link #commit(List)}, with receipts in the same atomic write; either list may be empty.

@@ -14,16 +14,16 @@ import org.jctools.queues.varhandle.MpscVarHandleArrayQueue;
  *
  * <p>There are three queues, each in order; nothing depends on the order between them. Taps are bounded and refused
  * when their queue is full. Inputs from peers always have room, because the link protocol bounds them. So a flood of
- * taps never blocks records, and neither kind takes the other's share of a step. Count lane messages come first,
- * because their purpose is to be early.
+ * taps never blocks records, and neither kind takes the other's share of a step. Urgent messages come first:
+ * the count lane, and the records of siblings.
  */
 final class Mailbox {
     private static final int CHUNK = 1_024;
-    private static final int LANE_CHUNK = 64;
+    private static final int URGENT_CHUNK = 64;
 
     private final MessagePassingQueue<ShardInput> taps;
     private final MessagePassingQueue<ShardInput> fromPeers = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
-    private final MessagePassingQueue<ShardInput> lane = new MpscUnboundedVarHandleArrayQueue<>(LANE_CHUNK);
+    private final MessagePassingQueue<ShardInput> urgent = new MpscUnboundedVarHandleArrayQueue<>(URGENT_CHUNK);
     private final AtomicLong recordBytes = new AtomicLong();
     private final Wakeup wakeup;
     private final int capacity;
@@ -49,8 +49,17 @@ final class Mailbox {
 
     /** Adds an input that is not a tap; there is always room. Any thread; never blocks. */
     void put(ShardInput next) {
+        add(next.isCountLane() ? urgent : fromPeers, next);
+    }
+
+    /** As {@link #put}, ahead of other inputs from peers. */
+    void putUrgent(ShardInput next) {
+        add(urgent, next);
+    }
+
+    private void add(MessagePassingQueue<ShardInput> queue, ShardInput next) {
         recordBytes.addAndGet(next.recordBytes());
-        (next.isCountLane() ? lane : fromPeers).offer(next);
+        queue.offer(next);
         wakeup.ring();
     }
 
@@ -60,13 +69,13 @@ final class Mailbox {
     }
 
     /**
-     * Takes count lane messages up to a number and a size, but at least one if there is any. Only the writer uses this.
+     * Takes urgent messages up to a number and a size, but at least one if there is any. Only the writer uses this.
      */
-    void drainCountLane(Consumer<ShardInput> taker, int limit, int limitBytes) {
-        drain(lane, taker, limit, limitBytes);
+    void drainUrgent(Consumer<ShardInput> taker, int limit, int limitBytes) {
+        drain(urgent, taker, limit, limitBytes);
     }
 
-    /** Like {@link #drainCountLane}, for all other inputs from peers. */
+    /** Like {@link #drainUrgent}, for all other inputs from peers. */
     void drainFromPeers(Consumer<ShardInput> taker, int limit, int limitBytes) {
         drain(fromPeers, taker, limit, limitBytes);
     }
@@ -97,7 +106,7 @@ final class Mailbox {
 
     /** Whether only inputs for {@link #drainFromPeers} wait. */
     boolean hasOnlyRecords() {
-        return taps.isEmpty() && lane.isEmpty();
+        return taps.isEmpty() && urgent.isEmpty();
     }
 
     /** About how many taps wait. */
@@ -107,7 +116,7 @@ final class Mailbox {
 
     /** About how many inputs wait. */
     int size() {
-        return taps.size() + fromPeers.size() + lane.size();
+        return taps.size() + fromPeers.size() + urgent.size();
     }
 
     /** An input on its way to a shard. */

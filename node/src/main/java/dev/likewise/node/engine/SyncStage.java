@@ -6,6 +6,7 @@ import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.Effects;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.store.Commit.RegisterWrite;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
 import org.slf4j.Logger;
@@ -47,6 +49,7 @@ final class SyncStage implements Runnable, Effects {
     private final AtomicLong outstanding = new AtomicLong();
     private final List<Waiting> batch = new ArrayList<>();
     private volatile CountWatch watch = CountWatch.NONE;
+    private volatile Predicate<List<Outcome>> holder = outcomes -> false;
     private volatile boolean stopping;
     private int generation;
 
@@ -72,6 +75,11 @@ final class SyncStage implements Runnable, Effects {
     /** Sets the listener for changed counts. */
     void watch(CountWatch by) {
         watch = by;
+    }
+
+    /** See {@link Engine#holdAnswersIn}. */
+    void holdAnswersIn(Predicate<List<Outcome>> by) {
+        holder = by;
     }
 
     CountWatch watch() {
@@ -194,8 +202,17 @@ final class SyncStage implements Runnable, Effects {
 
     @Override
     public void answer(List<Outcome.Reply> answers) {
-        callBack(answers, Outcome.Reply::tap, reply -> ((PendingTap) reply.tap()).complete(reply.result()));
-        counters.tapsAnswered.add(answers.size());
+        List<Outcome> outcomes = new ArrayList<>();
+        batch.forEach(waiting -> outcomes.addAll(waiting.step().outcomes()));
+        if (!holder.test(outcomes)) {
+            answer(answers, Durability.NODE);
+        }
+    }
+
+    /** Completes durable taps. Any thread. */
+    void answer(List<Outcome.Reply> answers, Durability durability) {
+        callBack(answers, Outcome.Reply::tap, reply -> ((PendingTap) reply.tap()).complete(reply.result(), durability));
+        (durability == Durability.REGION ? counters.tapsInRegion : counters.tapsOnNode).add(answers.size());
     }
 
     /** Tells taps that they may or may not be durable, and why. Any thread. */

@@ -1,6 +1,6 @@
 package dev.likewise.node.engine;
 
-import dev.likewise.node.api.Receipts.Receipt;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
@@ -9,12 +9,15 @@ import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -41,13 +44,12 @@ final class Writer implements Runnable {
     /**
      * What all writers of a node share. All of it is safe for all threads.
      *
-     * @param spread whether a post is in several shards
      * @param recovery has the current generation and the durable member table
      * @param replicas creates the state machines of the shards
      */
     record Context(
             EngineSettings settings,
-            boolean spread,
+            ReplicaId self,
             SystemClock clock,
             PauseWatch pauses,
             StoreRecovery recovery,
@@ -98,7 +100,15 @@ final class Writer implements Runnable {
 
     /** Adds an input that is not a tap. Any thread; never blocks. */
     void put(int shard, Input input) {
-        mailbox.put(new ShardInput(shard, input));
+        // A client waits for a sibling's own records. So they pass a backlog from other regions.
+        boolean awaited = input instanceof Input.Received received
+                && received.message() instanceof Message.Records records
+                && records.origin().isSiblingOf(context.self());
+        if (awaited) {
+            mailbox.putUrgent(new ShardInput(shard, input));
+        } else {
+            mailbox.put(new ShardInput(shard, input));
+        }
     }
 
     /** Whether the taps' part of the mailbox is more than half full. */
@@ -198,7 +208,7 @@ final class Writer implements Runnable {
 
     private void takeInputs() {
         EngineSettings settings = context.settings();
-        mailbox.drainCountLane(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
+        mailbox.drainUrgent(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
         if (pace.mayTakeRecords() || stopping) {
             mailbox.drainFromPeers(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
             pace.tookRecords(mailbox.recordBytes() > 0);
@@ -220,7 +230,7 @@ final class Writer implements Runnable {
         // A recovered tap keeps its original time, so its wait does not matter.
         if (tap.again().isEmpty()) {
             TapRequest.Age age = tap.request().age();
-            if (context.pauses().pausedAfter(age.arrivedAfter()) || age.readAt() - age.arrivedAfter() > UNREAD_NANOS) {
+            if (!context.pauses().knowsAge(age)) {
                 late.add(tap);
                 return;
             }
@@ -248,11 +258,14 @@ final class Writer implements Runnable {
         int taps = 0;
         for (Outcome outcome : outcomes) {
             taps += outcome.replies().size();
-            for (Outcome.Reply reply : outcome.replies()) {
-                Receipt.of(((PendingTap) reply.tap()).request(), reply.result(), context.spread())
-                        .ifPresent(receipts::add);
+            for (Receipt receipt : outcome.receipts()) {
+                if (isNew(generation, receipt)) {
+                    receipts.add(receipt);
+                }
             }
         }
+        // Of two receipts for one key, the store keeps the last.
+        receipts.sort(Comparator.comparing(receipt -> receipt.outcome().version()));
         if (commits.isEmpty() && receipts.isEmpty()) {
             return false;
         }
@@ -261,6 +274,16 @@ final class Writer implements Runnable {
         context.counters().observer.committed(System.nanoTime() - begun, taps);
         context.counters().commits.increment();
         return true;
+    }
+
+    /** A sibling's receipt may arrive after this node has taken the same tap, and has answered it. */
+    private boolean isNew(Generation generation, Receipt receipt) {
+        return receipt.outcome().version().replica().equals(context.self())
+                || generation
+                        .store()
+                        .receipt(receipt.user(), receipt.key())
+                        .map(receipt::replaces)
+                        .orElse(true);
     }
 
     /** Fails the taps of a step, because the generation has failed. */
@@ -315,7 +338,7 @@ final class Writer implements Runnable {
     /**
      * Limits the time that a writer spends on peers' records while taps come. After a step with records, if more of
      * them wait, the writer takes none for a while, so that records get their share of the time and no more. Taps and
-     * count lane messages go on. Without taps there is no limit. Only the writer uses this.
+     * urgent messages go on. Without taps there is no limit. Only the writer uses this.
      */
     static final class CatchUpPace {
         private static final long TAPS_COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -432,6 +455,11 @@ final class Writer implements Runnable {
                         "this process stood still for {} ms: taps that may have waited meanwhile are refused",
                         TimeUnit.NANOSECONDS.toMillis(gap));
             }
+        }
+
+        /** Whether it is known how long a tap has waited. Call {@link #look} first. */
+        boolean knowsAge(TapRequest.Age age) {
+            return !pausedAfter(age.arrivedAfter()) && age.readAt() - age.arrivedAfter() <= UNREAD_NANOS;
         }
 
         /** Whether the process paused after a moment. Call {@link #look} first. */

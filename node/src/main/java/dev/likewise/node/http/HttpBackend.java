@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Retirements;
+import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.Taps;
 import java.time.Clock;
 import java.util.Collections;
@@ -27,6 +28,7 @@ public record HttpBackend(
         Taps taps,
         Reads reads,
         Receipts receipts,
+        Siblings siblings,
         EventLog events,
         NodeView view,
         Audits audits,

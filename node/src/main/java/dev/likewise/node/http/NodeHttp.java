@@ -7,6 +7,7 @@ import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.events.EventsRoute;
+import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.limit.RateLimits;
@@ -147,6 +148,7 @@ public final class NodeHttp implements AutoCloseable {
                             backend.observed().requests()),
                     settings,
                     backend);
+            backend.siblings().serveWith(new Forwarding(likes.taps(), rates, open)::serve);
             backend.reads().watch(hub);
             hub.start();
             events.start();

@@ -8,6 +8,7 @@ import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.peer.SiblingLinks;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -64,12 +65,14 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
                 sources.engine().hotPosts());
         ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
+        RegionMetrics region = new RegionMetrics(sources);
         UpkeepMetrics upkeep = new UpkeepMetrics(sources);
         registry.getPrometheusRegistry().register((MultiCollector) () -> {
             MetricWriter out = new MetricWriter();
             traffic.write(out);
             replica.write(out);
             links.write(out);
+            region.write(out);
             upkeep.write(out);
             return new MetricSnapshots(out.snapshots());
         });
@@ -132,6 +135,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
     public record Sources(
             NodeView view,
             Engine engine,
+            SiblingLinks siblings,
             HttpCounters counters,
             Audits audits,
             long auditEveryMillis,

@@ -279,7 +279,13 @@ public final class PeerLinks implements Retirements {
         onLoop(table::faultsChanged);
     }
 
-    private boolean onLoop(Runnable work) {
+    /** Event loop only. */
+    void onLoopAfter(long millis, Runnable work) {
+        loop.schedule(() -> guarded(work), millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs work on the event loop; false if the loop has stopped. */
+    boolean onLoop(Runnable work) {
         try {
             loop.execute(() -> guarded(work));
             return true;

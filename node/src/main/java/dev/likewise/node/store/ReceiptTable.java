@@ -1,9 +1,9 @@
 package dev.likewise.node.store;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.store.Keys.Family;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;

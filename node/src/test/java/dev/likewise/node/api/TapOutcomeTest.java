@@ -11,8 +11,9 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.SubjectHash;
-import dev.likewise.node.api.TapOutcome.Kind;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.TapOutcome;
+import dev.likewise.replication.store.TapOutcome.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ class TapOutcomeTest {
     private static TapOutcome taken(boolean like, boolean strict, Session.Tap lastTap, Register before) {
         TapRequest tap = new TapRequest(KEY, like, strict, lastTap, TapRequest.Age.now(), Optional.empty());
         TapResult.Kind kind = before.present() == like ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED;
-        return TapOutcome.of(tap, new TapResult(kind, register(20, like), before, ONE_LIKE), ONE_LIKE);
+        return tap.outcome(new TapResult(kind, register(20, like), before, ONE_LIKE), ONE_LIKE);
     }
 
     @Test
@@ -62,11 +63,9 @@ class TapOutcomeTest {
     void aSupersededTapSaysWhatStands() {
         TapResult late = new TapResult(TapResult.Kind.SUPERSEDED, LIKED, LIKED, ONE_LIKE);
         TapRequest plain = TapRequest.plain(KEY, false, TapRequest.Age.now());
-        assertThat(TapOutcome.of(plain, late, ONE_LIKE))
-                .isEqualTo(new TapOutcome(Kind.SUPERSEDED, true, LIKED.stamp(), 1));
+        assertThat(plain.outcome(late, ONE_LIKE)).isEqualTo(new TapOutcome(Kind.SUPERSEDED, true, LIKED.stamp(), 1));
 
         TapRequest known = new TapRequest(KEY, true, false, session(9, false), TapRequest.Age.now(), Optional.empty());
-        assertThat(TapOutcome.of(known, late, ONE_LIKE))
-                .isEqualTo(new TapOutcome(Kind.SUPERSEDED, false, Stamp.NEVER, 0));
+        assertThat(known.outcome(late, ONE_LIKE)).isEqualTo(new TapOutcome(Kind.SUPERSEDED, false, Stamp.NEVER, 0));
     }
 }

@@ -1,12 +1,12 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.MemberTable;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import java.util.List;

@@ -54,6 +54,7 @@ class LongWorkTest {
             Outcome outcome = inner.step(now, inputs);
             return new Outcome(
                     outcome.commit(),
+                    outcome.receipts(),
                     outcome.replies(),
                     outcome.sends(),
                     outcome.counts(),

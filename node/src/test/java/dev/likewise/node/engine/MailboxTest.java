@@ -75,7 +75,7 @@ class MailboxTest {
         mailbox.put(records(1_000));
         mailbox.put(lane());
         assertThat(mailbox.recordBytes()).isEqualTo(2_000 + 2 * CountLaneSettings.ROW_BYTES);
-        mailbox.drainCountLane(next -> taken.add(next.input()), 10, 1_000);
+        mailbox.drainUrgent(next -> taken.add(next.input()), 10, 1_000);
         mailbox.drainFromPeers(next -> taken.add(next.input()), 10, 1_000);
 
         assertThat(taken).hasSize(3);

@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +34,7 @@ final class TestTap {
             }
 
             @Override
-            public void complete(TapResult result) {
+            public void complete(TapResult result, Durability durability) {
                 require(answer.complete(result));
             }
 

@@ -24,17 +24,21 @@ import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipts;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
+import dev.likewise.node.api.Siblings;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoredRegister;
 import java.time.Instant;
@@ -49,12 +53,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * One replica in memory behind {@code node.api}: counts by the book, answers taps through a {@link Delivery} that a test
  * chooses. Safe for all threads.
  */
-final class FakeNode implements Taps, Reads, Receipts, NodeView {
+final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     static final ReplicaId SELF = ReplicaId.of("us", "us-1", "0aa");
     static final ReplicaId OTHER = ReplicaId.of("eu", "eu-1", "0bb");
 
@@ -120,9 +125,13 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
             delivery.deliver(tap, () -> tap.fail("the store failed"));
             return Accepted.TAKEN;
         }
-        TapResult result = apply(tap);
-        Receipt.of(tap.request(), result, spread > 1).ifPresent(this::save);
-        delivery.deliver(tap, () -> tap.complete(result));
+        TapResult result = tap.writes()
+                ? apply(tap)
+                : new TapResult(TapResult.Kind.SUPERSEDED, Register.NEVER, Register.NEVER, PnVector.EMPTY);
+        if (result.kind() != TapResult.Kind.CLOCK_REFUSED) {
+            tap.receipt(result).ifPresent(this::save);
+        }
+        delivery.deliver(tap, () -> tap.complete(result, Durability.NODE));
         return Accepted.TAKEN;
     }
 
@@ -163,8 +172,7 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
         return Optional.ofNullable(receipts.get(user + " " + key));
     }
 
-    @Override
-    public void save(Receipt receipt) {
+    void save(Receipt receipt) {
         receipts.put(receipt.user() + " " + receipt.key(), receipt);
     }
 
@@ -378,4 +386,32 @@ final class FakeNode implements Taps, Reads, Receipts, NodeView {
                 .map(view -> new ShardDigest(view.shard(), view.applied(), "e" + view.shard(), "c" + view.shard(), 5))
                 .toList();
     }
+
+    @Override
+    public boolean knowsAge(TapRequest.Age age) {
+        return true;
+    }
+
+    @Override
+    public RegionStatus region() {
+        return new RegionStatus("region", List.of());
+    }
+
+    @Override
+    public boolean areLinked() {
+        return false;
+    }
+
+    @Override
+    public boolean isHomeOf(String user) {
+        return true;
+    }
+
+    @Override
+    public void forward(Region.Errand errand) {
+        throw new AssertionError("this node has no siblings");
+    }
+
+    @Override
+    public void serveWith(Consumer<Region.Visit> home) {}
 }

@@ -6,9 +6,11 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,6 +37,7 @@ final class LoadTarget {
                 settings,
                 new HttpBackend(
                         new Instantly(),
+                        node,
                         node,
                         node,
                         node.events,
@@ -65,8 +68,13 @@ final class LoadTarget {
 
         @Override
         public Accepted submit(PendingTap tap) {
-            thread.deliver(tap, () -> tap.complete(RESULT));
+            thread.deliver(tap, () -> tap.complete(RESULT, Durability.NODE));
             return Accepted.TAKEN;
+        }
+
+        @Override
+        public boolean knowsAge(TapRequest.Age age) {
+            return true;
         }
 
         @Override

@@ -102,6 +102,7 @@ class OpenApiTest {
                 node,
                 node,
                 node,
+                node,
                 node.events,
                 node,
                 new FakeAudits(),

@@ -69,6 +69,7 @@ final class RunningNode implements AutoCloseable {
                 node,
                 node,
                 node,
+                node,
                 node.events,
                 node,
                 audits,

@@ -14,6 +14,8 @@ import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
+import dev.likewise.replication.region.FakeHost;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
@@ -71,7 +73,12 @@ final class TestNode implements AutoCloseable, ShardInbox {
                         members,
                         () -> views,
                         new SplittableRandom(1),
-                        driver),
+                        driver,
+                        new Region(
+                                Region.Settings.STANDARD,
+                                self,
+                                gossip.placement().shards(),
+                                new FakeHost(() -> views))),
                 this);
         try {
             this.address = Addresses.text(links.start());

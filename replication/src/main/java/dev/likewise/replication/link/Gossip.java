@@ -10,6 +10,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
 import dev.likewise.replication.proto.Report;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
@@ -37,6 +38,7 @@ public final class Gossip {
     private final ReplicaId self;
     private final Supplier<List<ShardView>> views;
     private final LinkDriver driver;
+    private final Region region;
     private final Handshake handshake;
     private final Dialler dialler;
     private final Links links;
@@ -61,6 +63,7 @@ public final class Gossip {
      * @param views returns the durable views of all shards, by number; must not block
      * @param jitter randomness for the pauses between dials and for the number of this run
      * @param driver owns the sockets
+     * @param region gets the links to the other nodes of this region
      */
     public Gossip(
             GossipSettings settings,
@@ -69,11 +72,13 @@ public final class Gossip {
             MemberTable members,
             Supplier<List<ShardView>> views,
             RandomGenerator jitter,
-            LinkDriver driver) {
+            LinkDriver driver,
+            Region region) {
         this.settings = settings;
         this.self = self;
         this.views = views;
         this.driver = driver;
+        this.region = region;
         this.run = jitter.nextLong() | 1;
         this.handshake = new Handshake(settings, self, run);
         this.dialler = new Dialler(settings, jitter);
@@ -135,16 +140,21 @@ public final class Gossip {
         if (frame.hasReport()) {
             report(now, link, frame.getReport());
         } else {
-            // An unknown kind of frame comes from a newer version. It is ignored and gets no answer.
+            // The region ignores an unknown kind of frame, which comes from a newer version.
             Frames.forShard(frame)
-                    .ifPresent(brought ->
-                            deliver(link, brought.shard(), new Input.Received(link.peer(), brought.message())));
+                    .ifPresentOrElse(
+                            brought -> deliver(now, link, brought.shard(), brought.message()),
+                            () -> region.received(now, link.peer(), frame));
         }
     }
 
-    private void deliver(Link link, int shard, Input input) {
+    private void deliver(Now now, Link link, int shard, Message message) {
         link.heard.checkShard(shard);
-        driver.deliver(shard, input);
+        if (message instanceof Message.Ack ack) {
+            // Answers do not wait for the shard to read this, because the shard may be waiting for a sync.
+            region.acknowledged(now, link.peer(), shard, ack.applied());
+        }
+        driver.deliver(shard, new Input.Received(link.peer(), message));
     }
 
     private void hello(Now now, Link link, Hello hello) {
@@ -187,6 +197,7 @@ public final class Gossip {
         links.to(peer).ifPresent(older -> drop(now, older, "replaced by a newer one"));
         links.markUp(link);
         dialler.succeeded(link.id);
+        region.up(now, peer, frame -> driver.write(link.id, frame), link.heard.views());
         for (int shard = 0; shard < settings.placement().shards(); shard++) {
             driver.deliver(shard, new Input.PeerUp(peer, link.heard.view(shard)));
         }
@@ -200,6 +211,7 @@ public final class Gossip {
         if (!links.isUp(link)) {
             return;
         }
+        region.reported(now, link.peer(), link.heard.views(), link.pings.offsetMicros());
         for (int shard : shards) {
             driver.deliver(shard, new Input.Report(link.peer(), link.heard.view(shard)));
         }
@@ -273,6 +285,7 @@ public final class Gossip {
     private void forget(Now now, Link link, String reason) {
         dialler.ended(link.id, reason, now.ticks());
         if (links.remove(link)) {
+            region.down(now, link.peer());
             toAllShards(new Input.PeerDown(link.peer()));
             driver.note(LinkEvent.of(LinkEvent.Kind.DOWN, link.peer(), reason));
         }
@@ -293,6 +306,7 @@ public final class Gossip {
                 driver.write(link.id, link.heartbeat(now, knowledge()));
             }
         }
+        region.tick(now);
         dial(now);
     }
 
@@ -379,6 +393,7 @@ public final class Gossip {
             driver.write(link.id, Frames.refusal(Refusal.Code.STOPPING, self + " stops"));
             drop(now, link, "this node stops");
         }
+        region.stop(now);
         stopped = true;
     }
 

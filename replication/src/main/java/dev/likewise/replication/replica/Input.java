@@ -7,6 +7,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.Receipt;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +43,7 @@ public sealed interface Input {
 
     /**
      * A user likes or unlikes. A driver extends this class with the data that it needs to answer the tap. The replica
-     * reads only the fields of this class, and returns the same object in {@link Outcome.Reply}.
+     * returns the same object in {@link Outcome.Reply}.
      */
     non-sealed class Tap implements Input {
         private final RegisterKey key;
@@ -110,6 +111,21 @@ public sealed interface Input {
          */
         public final void setWaited(long micros) {
             waitedMicros = micros;
+        }
+
+        /** The bounds for the stamp. */
+        public Fence fence() {
+            return Fence.NONE;
+        }
+
+        /** If false, the tap leaves the register alone. It only stores its receipt, and waits for durability. */
+        public boolean writes() {
+            return true;
+        }
+
+        /** The receipt to store with the tap. The replica calls this during the step, unless it refuses the tap. */
+        public Optional<Receipt> receipt(Outcome.TapResult result) {
+            return Optional.empty();
         }
 
         @Override

@@ -7,8 +7,10 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.Outcome.TapResult.Kind;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.LinkedHashMap;
@@ -32,18 +34,20 @@ final class LocalTaps {
     private final Rules rules;
     private final Counting counting;
     private final OwnLog log;
+    private final CountLaneValues lane;
 
     /**
      * The real times, in ticks, of recent taps whose stamps are in the future because a clock was ahead. Oldest first.
      */
     private final Map<RegisterKey, Long> futureTaps = new LinkedHashMap<>();
 
-    LocalTaps(ReplicaId self, HybridClock clock, Rules rules, Counting counting, OwnLog log) {
+    LocalTaps(ReplicaId self, HybridClock clock, Rules rules, Counting counting, OwnLog log, CountLaneValues lane) {
         this.self = self;
         this.clock = clock;
         this.rules = rules;
         this.counting = counting;
         this.log = log;
+        this.lane = lane;
     }
 
     /** Whether a wall clock is in the years 2020 to 2099. */
@@ -51,15 +55,36 @@ final class LocalTaps {
         return wallMicros >= EARLIEST_MICROS && wallMicros < LATEST_MICROS;
     }
 
-    /** Takes one tap whose register is loaded. */
+    /** Takes one tap whose register is loaded, and keeps its receipt. */
     TapResult take(StepState step, Input.Tap tap) {
         Register old = step.register(tap.key()).register();
+        TapResult result = tap.writes() ? write(step, tap, old) : result(step, tap, Kind.SUPERSEDED, old, old);
+        if (result.kind() != Kind.CLOCK_REFUSED && result.kind() != Kind.FENCED) {
+            tap.receipt(result).ifPresent(receipt -> keep(step, receipt));
+        }
+        // Only now, so that a tap and its receipt are in the same record.
+        log.sealIfFull(step);
+        return result;
+    }
+
+    private void keep(StepState step, Receipt receipt) {
+        step.receipts.add(receipt);
+        if (step.members.hasSiblingOf(self)) {
+            log.receipt(receipt);
+        }
+    }
+
+    private TapResult write(StepState step, Input.Tap tap, Register old) {
         Register register;
         try {
             HybridTimestamp floor = rules.floor(step.state.horizon()).next();
             Stamp stamp = tap.again().isPresent()
                     ? recoveredStamp(tap.again().get(), old, floor)
                     : stamp(tap, old, floor, step.now);
+            if (tap.fence().isOver(step.now)
+                    || stamp.time().compareTo(tap.fence().until()) > 0) {
+                return result(step, tap, Kind.FENCED, old, old);
+            }
             if (!stamp.isAfter(old.stamp())) {
                 return result(step, tap, Kind.SUPERSEDED, old, old);
             }
@@ -71,13 +96,14 @@ final class LocalTaps {
             return result(step, tap, Kind.CLOCK_REFUSED, old, old);
         }
         int moved = counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
-        log.tap(step, tap.key(), register, moved);
+        log.tap(tap.key(), register, moved);
         rememberFutureTap(tap, register, step.now);
         return result(step, tap, old.present() == tap.present() ? Kind.UNCHANGED : Kind.CHANGED, old, register);
     }
 
-    private static TapResult result(StepState step, Input.Tap tap, Kind kind, Register before, Register register) {
-        return new TapResult(kind, register, before, step.columns(tap.key().subject()));
+    private TapResult result(StepState step, Input.Tap tap, Kind kind, Register before, Register register) {
+        Subject subject = tap.key().subject();
+        return new TapResult(kind, register, before, lane.over(subject, step.columns(subject)));
     }
 
     /**
@@ -89,7 +115,9 @@ final class LocalTaps {
         if (!isPlausible(time.wallMicros())) {
             throw new ArithmeticException("the wall clock is outside 2020 to 2100");
         }
-        HybridTimestamp now = clock.now(time.wallMicros());
+        // The hybrid clock may follow a peer that is ahead. That must not push each forwarded tap over its fence.
+        HybridTimestamp now =
+                HybridTimestamp.min(clock.now(time.wallMicros()), tap.fence().until());
         HybridTimestamp limit = clock.limit(time.wallMicros());
         HybridTimestamp session = HybridTimestamp.min(tap.session(), limit);
         HybridTimestamp above = HybridTimestamp.max(
@@ -98,9 +126,11 @@ final class LocalTaps {
             HybridTimestamp arrived = tap.waitedMicros() == 0
                     ? now
                     : HybridTimestamp.min(now, limit).minusMicros(tap.waitedMicros());
+            HybridTimestamp aboveFence =
+                    HybridTimestamp.min(tap.fence().after(), limit).next();
             return isOvertaken(tap, arrived, old, limit)
                     ? Stamp.NEVER
-                    : new Stamp(HybridTimestamp.max(arrived, above), self);
+                    : new Stamp(HybridTimestamp.max(arrived, HybridTimestamp.max(above, aboveFence)), self);
         }
         if (old.stamp().time().compareTo(limit) > 0
                 && tap.session().compareTo(old.stamp().time()) <= 0) {
@@ -116,7 +146,7 @@ final class LocalTaps {
     /**
      * Whether the user tapped in another region while this tap waited in this node. A tap of this replica cannot
      * overtake, because local taps keep their order. A tap in the session cannot either, because the user made it
-     * earlier.
+     * earlier. A tap below the fence may be this same tap, from a home that did not answer.
      */
     private boolean isOvertaken(Input.Tap tap, HybridTimestamp arrived, Register old, HybridTimestamp limit) {
         HybridTimestamp last = old.stamp().time();
@@ -124,7 +154,8 @@ final class LocalTaps {
                 && !old.stamp().replica().equals(self)
                 && last.compareTo(arrived) > 0
                 && last.compareTo(limit) <= 0
-                && tap.session().compareTo(last) < 0;
+                && tap.session().compareTo(last) < 0
+                && tap.fence().after().compareTo(last) < 0;
     }
 
     /** Whether a late tap happened after the tap whose stamp is in the future. True if that tap is forgotten. */

@@ -5,6 +5,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Receipt;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * {@link dev.likewise.replication.store}.
  *
  * @param commit the changes to write; empty if there are none
+ * @param receipts of this step's taps and from siblings' records; the driver writes them atomically with the commit
  * @param replies the answers to the taps, in their order
  * @param sends messages to peers; the driver may drop them and must not block on them
  * @param counts the columns of the changed subjects, to publish
@@ -26,6 +28,7 @@ import java.util.Optional;
  */
 public record Outcome(
         Optional<Commit> commit,
+        List<Receipt> receipts,
         List<Reply> replies,
         List<Send> sends,
         Map<Subject, PnVector> counts,
@@ -96,10 +99,6 @@ public record Outcome(
      * @param columns the subject's columns in this shard right after the tap, with the values of the count lane
      */
     public record TapResult(TapResult.Kind kind, Register register, Register before, PnVector columns) {
-        /** This result with other columns. */
-        TapResult withColumns(PnVector others) {
-            return new TapResult(kind, register, before, others);
-        }
 
         /** What a tap did. */
         public enum Kind {
@@ -113,7 +112,9 @@ public record Outcome(
              * The wall clock is outside 2020 to 2100, or no timestamp is left. Nothing was written. This also covers a
              * register whose credits are at their limit, which normal use never reaches.
              */
-            CLOCK_REFUSED
+            CLOCK_REFUSED,
+            /** The tap cannot be stamped within its {@link Fence}. Nothing was written. */
+            FENCED
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.HashSet;
@@ -46,9 +47,14 @@ final class OwnLog {
         return end.seq() + 1;
     }
 
-    void tap(StepState step, RegisterKey key, Register register, int by) {
+    /** Adds a tap. The caller adds its receipt, and then calls {@link #sealIfFull}. */
+    void tap(RegisterKey key, Register register, int by) {
         open.tap(key, register, rules.isEvent(by));
-        moved(step, key, by);
+        moved(key, by);
+    }
+
+    void receipt(Receipt receipt) {
+        open.receipt(receipt);
     }
 
     /** The own column has moved without a tap, because another replica's register has won. */
@@ -56,7 +62,8 @@ final class OwnLog {
         if (rules.isToldAsCorrection(by)) {
             open.correction(key, by);
         }
-        moved(step, key, by);
+        moved(key, by);
+        sealIfFull(step);
     }
 
     /** The own column of a subject was repaired. The record carries the column, but no event. */
@@ -64,10 +71,13 @@ final class OwnLog {
         moved.add(subject);
     }
 
-    private void moved(StepState step, RegisterKey key, int by) {
+    private void moved(RegisterKey key, int by) {
         if (by != 0) {
             moved.add(key.subject());
         }
+    }
+
+    void sealIfFull(StepState step) {
         if (open.bytes() >= recordBytes) {
             seal(step);
         }

@@ -86,6 +86,9 @@ final class RemoteRecords {
                     .forEach((subject, column) ->
                             step.setColumn(subject, origin, rules.heardColumn(step.column(subject, origin), column)));
         }
+        if (origin.isSiblingOf(self)) {
+            step.receipts.addAll(decoded.receipts());
+        }
         follow(step, from, origin, decoded);
         step.load(decoded.taps().stream().map(DecodedRecord.Tap::key).toList());
         decoded.taps().forEach(tap -> counting.merge(step, tap.key(), tap.register(), record.seq()));

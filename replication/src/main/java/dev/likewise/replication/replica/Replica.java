@@ -7,7 +7,6 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.StepState.ColumnCache;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
@@ -114,10 +113,11 @@ public final class Replica implements Stepper {
         retired = new RetiredColumns(self, rules, store, state.derived());
         retired.members(members);
         counting = new Counting(self, rules, retired, log);
-        taps = new LocalTaps(self, clock, rules, counting, log);
+        lane = new CountLaneValues(settings.lane(), rules);
+        taps = new LocalTaps(self, clock, rules, counting, log, lane);
         records = new RemoteRecords(self, clock, rules, counting, forks);
         peers = new Peers(self, settings, store);
-        lane = new CountLaneValues(settings.lane(), rules);
+
         trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
         purging = new Purging(self, settings.purge(), rules, store, peers);
         source = new SnapshotSource(settings.snapshots(), store);
@@ -202,6 +202,7 @@ public final class Replica implements Stepper {
         Optional<Commit> commit = commit(step);
         return new Outcome(
                 commit,
+                step.receipts,
                 step.replies,
                 step.sends,
                 counts(step),
@@ -343,9 +344,7 @@ public final class Replica implements Stepper {
 
         @Override
         public void tap(Input.Tap tap) {
-            TapResult result = taps.take(step, tap);
-            PnVector shown = lane.over(tap.key().subject(), result.columns());
-            step.replies.add(new Outcome.Reply(tap, result.withColumns(shown)));
+            step.replies.add(new Outcome.Reply(tap, taps.take(step, tap)));
         }
 
         @Override

@@ -13,6 +13,7 @@ import dev.likewise.replication.store.Commit.MemberRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
@@ -57,6 +58,7 @@ final class StepState {
     private VersionVector purged = VersionVector.EMPTY;
     private HybridTimestamp horizon = HybridTimestamp.ZERO;
 
+    final List<Receipt> receipts = new ArrayList<>();
     final List<Outcome.Reply> replies = new ArrayList<>();
     final List<Outcome.Send> sends = new ArrayList<>();
     final List<Outcome.Fault> faults = new ArrayList<>();

@@ -10,8 +10,11 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.proto.ReceiptEntry;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoredRecord;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -26,7 +29,7 @@ public final class RecordBuilder {
     /** The most replicas with credits in one register. Taps and records that exceed it are refused. */
     public static final int CREDITS_MAX = 256;
 
-    /** No tap and no correction makes {@link #bytes} grow by more than this. */
+    /** No tap with its receipt, and no correction, makes {@link #bytes} grow by more than this. */
     public static final int ROW_BYTES_MAX = 1 << 15;
 
     // Upper bounds for each part without its texts: tags, lengths, and all numbers at their longest.
@@ -39,7 +42,7 @@ public final class RecordBuilder {
     private final LogRecord.Builder record = LogRecord.newBuilder().setVersion(VERSION);
     private final Map<Subject, Integer> subjects = new LinkedHashMap<>();
     private final Map<ReplicaId, Integer> replicas = new HashMap<>();
-    private long previousMicros;
+    private Stamp previous = Stamp.NEVER;
     private int bytes = FRAME_BYTES;
 
     /** Begins a record of the origin's log. */
@@ -62,11 +65,11 @@ public final class RecordBuilder {
         }
         record.addEdgeMembers(key.member());
         record.addEdgeSubjects(indexOf(key.subject()));
-        record.addEdgeMicros(micros - previousMicros);
+        record.addEdgeMicros(micros - previous.time().micros());
         record.addEdgeCounters(register.stamp().time().counter());
         record.addEdgeFlags(
                 (register.present() ? 0 : ABSENT) | (changed ? 0 : REFRESH) | (plain ? 0 : EXPLICIT_CREDITS));
-        previousMicros = micros;
+        previous = register.stamp();
         bytes += utf8Length(key.member()) + ROW_BYTES;
     }
 
@@ -79,6 +82,24 @@ public final class RecordBuilder {
         });
     }
 
+    /** Adds a receipt. Right after its tap it is small, because it can refer to the tap's row. */
+    public void receipt(Receipt receipt) {
+        ReceiptEntry.Builder entry = ReceiptEntries.entry(receipt);
+        int rows = record.getEdgeMembersCount();
+        if (rows > 0
+                && previous.equals(receipt.outcome().version())
+                && record.getEdgeMembers(rows - 1).equals(receipt.user())) {
+            entry.setEdge(rows)
+                    .clearUser()
+                    .getOutcomeBuilder()
+                    .clearVersionTime()
+                    .clearVersionReplica();
+        }
+        ReceiptEntry built = entry.build();
+        record.addReceipts(built);
+        bytes += built.getSerializedSize() + ROW_BYTES;
+    }
+
     /** Adds a correction: a change of the origin's column without a tap. */
     public void correction(RegisterKey key, int delta) {
         record.addCorrectionMembers(key.member());
@@ -89,7 +110,7 @@ public final class RecordBuilder {
 
     /** Whether there is nothing to seal. */
     public boolean isEmpty() {
-        return subjects.isEmpty();
+        return subjects.isEmpty() && record.getReceiptsCount() == 0;
     }
 
     /** An upper bound of the record's size, including the chain. */

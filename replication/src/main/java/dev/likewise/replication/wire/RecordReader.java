@@ -17,6 +17,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.proto.LogRecord;
+import dev.likewise.replication.proto.ReceiptEntry;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoredRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -59,8 +61,27 @@ public final class RecordReader {
                     + RecordBuilder.VERSION + "); update this node");
         }
         subjects = Columnar.subjects(record.getSubjectIdsList(), record.getSubjectRelationsList());
+        List<DecodedRecord.Tap> taps = readTaps();
         return new DecodedRecord(
-                new HybridTimestamp(record.getCommittedAt()), readTaps(), readColumns(), readCorrections());
+                new HybridTimestamp(record.getCommittedAt()),
+                taps,
+                readColumns(),
+                readCorrections(),
+                readReceipts(taps));
+    }
+
+    private List<Receipt> readReceipts(List<DecodedRecord.Tap> taps) {
+        List<Receipt> receipts = new ArrayList<>();
+        for (ReceiptEntry entry : record.getReceiptsList()) {
+            if (entry.getEdge() == 0) {
+                receipts.add(ReceiptEntries.receipt(entry));
+            } else {
+                DecodedRecord.Tap tap = taps.get(entry.getEdge() - 1);
+                receipts.add(ReceiptEntries.receipt(
+                        entry, tap.key().member(), tap.register().stamp()));
+            }
+        }
+        return receipts;
     }
 
     private List<DecodedRecord.Tap> readTaps() {
@@ -139,12 +160,14 @@ public final class RecordReader {
      * @param taps the origin's taps, in order
      * @param columns the origin's changed columns, with their values after the record
      * @param corrections the changes of these columns that remote registers caused
+     * @param receipts the answers to taps with an idempotency key, for the origin's siblings
      */
     public record DecodedRecord(
             HybridTimestamp committedAt,
             List<Tap> taps,
             Map<Subject, PnCounter> columns,
-            List<Correction> corrections) {
+            List<Correction> corrections,
+            List<Receipt> receipts) {
 
         /** One tap. {@code changed} says whether it changed the presence at its origin. */
         public record Tap(RegisterKey key, Register register, boolean changed) {}

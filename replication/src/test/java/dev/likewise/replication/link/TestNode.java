@@ -6,6 +6,8 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.region.FakeHost;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.ShardView;
 import java.util.ArrayList;
@@ -32,7 +34,15 @@ final class TestNode {
         GossipSettings settings = GossipSettings.standard(cluster, new ShardPlacement(shards, 1), peers);
         Member addresses = new Member(0, List.of(id.region() + ":7"), List.of(), false);
         // Half the jitter: pauses are three quarters of the full ones.
-        gossip = new Gossip(settings, id, addresses, members, () -> List.copyOf(views), new HalfRandom(), driver);
+        gossip = new Gossip(
+                settings,
+                id,
+                addresses,
+                members,
+                () -> List.copyOf(views),
+                new HalfRandom(),
+                driver,
+                new Region(Region.Settings.STANDARD, id, shards, new FakeHost(() -> views)));
     }
 
     static TestNode of(String region, String... peers) {

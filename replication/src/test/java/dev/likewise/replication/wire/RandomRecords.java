@@ -37,7 +37,7 @@ final class RandomRecords {
         }
         NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
         random.some(keys).forEach(key -> columns.put(key.subject(), Values.COLUMN.draw(random)));
-        DecodedRecord content = new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections);
+        DecodedRecord content = new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of());
         return sealed(origin, content, Math.max(1, Values.NATURAL.draw(random)), random.anyLong());
     }
 

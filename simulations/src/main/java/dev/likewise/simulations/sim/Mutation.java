@@ -123,6 +123,7 @@ enum Mutation {
                     HybridTimestamp.ofMicros(view.includedUntil().micros() + 100_000);
             return new Outcome(
                     outcome.commit(),
+                    outcome.receipts(),
                     outcome.replies(),
                     outcome.sends(),
                     outcome.counts(),
@@ -296,6 +297,7 @@ enum Mutation {
     private static Outcome with(Outcome outcome, UnaryOperator<Commit> change) {
         return new Outcome(
                 outcome.commit().map(change),
+                outcome.receipts(),
                 outcome.replies(),
                 outcome.sends(),
                 outcome.counts(),
@@ -310,6 +312,7 @@ enum Mutation {
     private static Outcome withSends(Outcome outcome, Predicate<Outcome.Send> kept, List<Outcome.Reply> replies) {
         return new Outcome(
                 outcome.commit(),
+                outcome.receipts(),
                 replies,
                 outcome.sends().stream().filter(kept).toList(),
                 outcome.counts(),

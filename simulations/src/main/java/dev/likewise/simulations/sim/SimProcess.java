@@ -9,6 +9,9 @@ import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.region.Homes;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
@@ -62,7 +65,15 @@ final class SimProcess implements LinkDriver {
                 links.redialMaxMillis());
         Member addresses = new Member(0, List.of(node.address()), List.of(), false);
         recovery = new TapRecovery(world, this);
-        gossip = new Gossip(settings, node.id, addresses, members, () -> List.copyOf(views), random.generator(), this);
+        gossip = new Gossip(
+                settings,
+                node.id,
+                addresses,
+                members,
+                () -> List.copyOf(views),
+                random.generator(),
+                this,
+                new Region(Region.Settings.STANDARD, node.id, views.size(), new NoHome()));
     }
 
     void start() {
@@ -344,5 +355,30 @@ final class SimProcess implements LinkDriver {
     void die() {
         alive = false;
         List.copyOf(unanswered).forEach(attempt -> end(attempt, Attempt.State.UNKNOWN));
+    }
+
+    /** This process takes its own taps only, and tells its siblings that it is no home. */
+    private final class NoHome implements Region.Host {
+        @Override
+        public boolean isServing() {
+            return false;
+        }
+
+        @Override
+        public List<ShardView> views() {
+            return views;
+        }
+
+        @Override
+        public void answer(List<Outcome.Reply> replies, Durability durability) {}
+
+        @Override
+        public void serve(Region.Visit visit) {}
+
+        @Override
+        public void changed(Homes homes, List<Region.SiblingStatus> siblings) {}
+
+        @Override
+        public void count(Region.Forwarded outcome) {}
     }
 }

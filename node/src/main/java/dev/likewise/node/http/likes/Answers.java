@@ -6,10 +6,10 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
-import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -61,7 +61,7 @@ public final class Answers {
     private static final byte[] SUPERSEDED = JsonBytes.ascii(",\"superseded\":true");
     private static final byte[] VERSION = JsonBytes.ascii(",\"version\":");
     private static final byte[] NO_VERSION = JsonBytes.ascii("null");
-    private static final byte[] DURABILITY = JsonBytes.ascii(",\"durability\":\"node\"");
+    private static final byte[] DURABILITY = JsonBytes.ascii(",\"durability\":\"");
     private static final byte[] CURRENT = JsonBytes.ascii(",\"current\":");
 
     private static final long APPROXIMATE_FROM = 10_000;
@@ -91,7 +91,10 @@ public final class Answers {
             json.raw(SUPERSEDED);
         }
         count(json.raw(','), outcome.count(), answer.hidden());
-        version(json, outcome.version()).raw(DURABILITY);
+        version(json, outcome.version())
+                .raw(DURABILITY)
+                .plain(answer.durability().label())
+                .raw('"');
         answer.current().ifPresent(liked -> json.raw(CURRENT).bool(liked));
         return json;
     }

@@ -2,9 +2,6 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
-import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
@@ -19,7 +16,11 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +38,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * {@code POST /v1/likes:batch}: taps of many users, one on each line, for back ends. A busy node refuses a batch before
- * it reads the body, so that single taps keep their room.
+ * it reads the body, so that single taps keep their room. A batch is not forwarded, because its users have
+ * many homes.
  */
 final class BatchRoute implements Route {
     private static final String SCOPE = "likes:batch";
@@ -102,8 +104,11 @@ final class BatchRoute implements Route {
         private static final Set<String> FIELDS =
                 Set.of("user", "post", "action", "key", TapService.AGE_FIELD, TapService.TIME_FIELD);
 
-        /** @param number from 1, as in the body */
-        private record Line(int number, TapRequest tap) {}
+        /**
+         * @param number from 1, as in the body
+         * @param first the outcome in the line's receipt; {@code null} for a new tap
+         */
+        private record Line(int number, TapRequest tap, TapOutcome first) {}
 
         private final Responder responder;
 
@@ -123,6 +128,7 @@ final class BatchRoute implements Route {
         private int accepted;
         private int changed;
         private Stamp highest = Stamp.NEVER;
+        private Durability weakest = Durability.REGION;
 
         /** Two lines with equal values here are the same tap. */
         private record ClaimedKey(String user, ReceiptKey key, long fingerprint) {}
@@ -177,7 +183,7 @@ final class BatchRoute implements Route {
 
         private void read(int number, byte[] text, long arrivedAfter) {
             try {
-                Line line = new Line(number, tap(JsonFields.read(text), arrivedAfter));
+                Line line = new Line(number, tap(JsonFields.read(text), arrivedAfter), null);
                 if (line.tap().receiptKey().isEmpty() || isNew(line)) {
                     lines.add(line);
                 }
@@ -217,10 +223,12 @@ final class BatchRoute implements Route {
             if (receipt.isEmpty()) {
                 return true;
             }
-            if (receipt.get().fingerprint() == tap.fingerprint()) {
-                taken(line, Outcome.REPLAYED, receipt.get().outcome());
-            } else {
+            if (receipt.get().fingerprint() != tap.fingerprint()) {
                 reject(line, Outcome.REFUSED, "key: already used for another tap");
+            } else if (services.taps().confirmsReplays()) {
+                lines.add(new Line(line.number(), tap, receipt.get().outcome()));
+            } else {
+                taken(line, Outcome.REPLAYED, receipt.get().outcome(), Durability.NODE);
             }
             return false;
         }
@@ -274,12 +282,24 @@ final class BatchRoute implements Route {
             }
 
             @Override
-            public void complete(TapResult result) {
-                if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
+            public boolean writes() {
+                return line.first() == null;
+            }
+
+            @Override
+            public Optional<Receipt> receipt(TapResult result) {
+                return writes() ? services.taps().receiptFor(request(), result) : Optional.empty();
+            }
+
+            @Override
+            public void complete(TapResult result, Durability durability) {
+                if (!writes()) {
+                    taken(line, Outcome.REPLAYED, line.first(), durability);
+                } else if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                     reject(line, Outcome.REFUSED, TapService.clockRefused().getMessage());
                 } else {
-                    TapOutcome outcome = TapOutcome.of(request(), result, result.columns());
-                    taken(line, TapService.counted(outcome.kind()), outcome);
+                    TapOutcome outcome = request().outcome(result, result.columns());
+                    taken(line, TapService.counted(outcome.kind()), outcome, durability);
                 }
                 done();
             }
@@ -302,8 +322,9 @@ final class BatchRoute implements Route {
             services.counters().taps().count(Via.BATCH, line.tap().like(), outcome);
         }
 
-        private void taken(Line line, Outcome counted, TapOutcome outcome) {
+        private void taken(Line line, Outcome counted, TapOutcome outcome, Durability durability) {
             count(line, counted);
+            weakest = durability == Durability.NODE ? durability : weakest;
             accepted++;
             changed += outcome.kind() == TapOutcome.Kind.CHANGED ? 1 : 0;
             highest = outcome.version().isAfter(highest) ? outcome.version() : highest;
@@ -355,6 +376,7 @@ final class BatchRoute implements Route {
                 }
                 json.writeEndArray();
                 json.writeStringField("version", highest.equals(Stamp.NEVER) ? null : highest.toString());
+                json.writeStringField("durability", (accepted == 0 ? Durability.NODE : weakest).label());
             });
         }
     }

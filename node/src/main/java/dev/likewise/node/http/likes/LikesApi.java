@@ -13,6 +13,7 @@ import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The public port's routing table. */
 public final class LikesApi {
@@ -31,19 +32,22 @@ public final class LikesApi {
         CountRoutes counts = new CountRoutes(services);
         ListRoutes lists = new ListRoutes(services);
         InspectRoutes inspect = new InspectRoutes(services);
+        UnaryOperator<Route> atHome = read -> Forwarding.atHome(services.siblings(), read);
         return List.of(
                 TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", services),
-                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likes", counts::count)),
-                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likers", lists::likers)),
-                onceJoined(view, RouteSpec.get("/v1/likes", counts::page)),
-                onceJoined(view, RouteSpec.changeWithBody(HttpMethod.POST, "/v1/likes:lookup", counts::lookup)),
+                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likes", atHome.apply(counts::count))),
+                onceJoined(view, RouteSpec.get("/v1/posts/{post}/likers", atHome.apply(lists::likers))),
+                onceJoined(view, RouteSpec.get("/v1/likes", atHome.apply(counts::page))),
+                onceJoined(
+                        view,
+                        RouteSpec.changeWithBody(HttpMethod.POST, "/v1/likes:lookup", atHome.apply(counts::lookup))),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/likes:batch", new BatchRoute(services, batchesMax)),
-                onceJoined(view, RouteSpec.get("/v1/me/liked", counts::liked)),
-                onceJoined(view, RouteSpec.get("/v1/me/likes", lists::myLikes)),
+                onceJoined(view, RouteSpec.get("/v1/me/liked", atHome.apply(counts::liked))),
+                onceJoined(view, RouteSpec.get("/v1/me/likes", atHome.apply(lists::myLikes))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes", services),
-                onceJoined(view, RouteSpec.get("/v1/me/likes/{post}", counts::myLike)),
+                onceJoined(view, RouteSpec.get("/v1/me/likes/{post}", atHome.apply(counts::myLike))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", services),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),

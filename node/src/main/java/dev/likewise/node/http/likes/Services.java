@@ -1,6 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.Siblings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.Credentials;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  */
 public record Services(
         TapService taps,
+        Siblings siblings,
         LikeReader reader,
         NodeView view,
         Credentials credentials,
@@ -33,7 +35,15 @@ public record Services(
         LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
         TapService taps = new TapService(backend, reader, pool);
         return new Services(
-                taps, reader, backend.view(), credentials, likersVisibility, pool, counters, backend.clock());
+                taps,
+                backend.siblings(),
+                reader,
+                backend.view(),
+                credentials,
+                likersVisibility,
+                pool,
+                counters,
+                backend.clock());
     }
 
     /** Makes a response on a read thread, and sends it. */

@@ -11,6 +11,7 @@ import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -133,7 +134,7 @@ final class SettingsRoutes {
             }
 
             @Override
-            public void complete(TapResult result) {
+            public void complete(TapResult result, Durability durability) {
                 responder.guard(() -> {
                     if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                         throw TapService.clockRefused();

@@ -1,9 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.api.TapOutcome;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.auth.Credentials;
@@ -18,6 +16,8 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;

@@ -7,11 +7,9 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Receipts;
-import dev.likewise.node.api.Receipts.Receipt;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
-import dev.likewise.node.api.TapOutcome;
+import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps;
@@ -24,7 +22,11 @@ import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -32,11 +34,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Takes taps from requests, sockets and batches. It checks their age, keeps idempotency keys, refuses a strict unlike
  * without a like, and gives the tap to the node. A tap whose key was answered before gets the same answer again, from
- * its {@link Receipt}. Safe for all threads.
+ * its {@link Receipt}. A tap whose user has another home goes there, see {@link Forwarding}. Safe for all threads.
  */
 public final class TapService {
     /** The age of a tap in a JSON object, in milliseconds. */
@@ -58,6 +61,7 @@ public final class TapService {
 
     private final Taps taps;
     private final Receipts receipts;
+    private final Siblings siblings;
     private final NodeView view;
     private final Clock clock;
     private final LikeReader reader;
@@ -73,6 +77,11 @@ public final class TapService {
 
         /** The tap is durable. */
         void taken(Answer answer);
+
+        /** The tap could not be stamped within its fence. Only a tap that a sibling has forwarded can end so. */
+        default void fenced() {
+            throw new IllegalStateException("invariant broken: a tap without an upper fence was fenced");
+        }
     }
 
     /**
@@ -84,7 +93,12 @@ public final class TapService {
      * @param current for a replayed answer: whether the user likes the post now, if the like has changed since
      */
     public record Answer(
-            RegisterKey key, TapOutcome outcome, boolean hidden, boolean replayed, Optional<Boolean> current) {
+            RegisterKey key,
+            TapOutcome outcome,
+            Durability durability,
+            boolean hidden,
+            boolean replayed,
+            Optional<Boolean> current) {
 
         /**
          * The user's session after the tap. Only a tap that was written just now is surely the user's last one; the
@@ -108,6 +122,7 @@ public final class TapService {
     TapService(HttpBackend backend, LikeReader reader, ReadPool pool) {
         this.taps = backend.taps();
         this.receipts = backend.receipts();
+        this.siblings = backend.siblings();
         this.view = backend.view();
         this.clock = backend.clock();
         this.reader = reader;
@@ -115,11 +130,21 @@ public final class TapService {
     }
 
     /**
-     * Takes a tap. Never blocks.
+     * Takes a tap, at the home of its user. Never blocks.
      *
      * @throws ProblemException if the tap is refused at once; {@code reply} is not called then
      */
     public void take(TapRequest tap, Reply reply) {
+        // A tap of unknown age stays here, where it is refused. The home would take it for a new one.
+        if (siblings.isHomeOf(tap.user()) || !taps.knowsAge(tap.age())) {
+            takeHere(tap, reply);
+        } else {
+            siblings.forward(new Forwarding.TapErrand(this, tap, reply));
+        }
+    }
+
+    /** As {@link #take}, on this node. */
+    void takeHere(TapRequest tap, Reply reply) {
         if (tap.receiptKey().isPresent()) {
             claimAndTake(tap, reply, System.nanoTime() + KEY_WAIT_NANOS);
         } else if (tap.strict()) {
@@ -147,8 +172,12 @@ public final class TapService {
         if (tap.strict()) {
             Register register = reader.register(tap.key());
             if (!SessionOverlay.of(register, tap.lastTap()).liked()) {
-                Receipt.of(tap, TapOutcome.NOT_LIKED).ifPresent(receipts::save);
-                throw notLiked();
+                Optional<Receipt> receipt = tap.receipt(TapOutcome.NOT_LIKED);
+                if (receipt.isEmpty()) {
+                    throw notLiked();
+                }
+                submit(new Barrier(tap, reply, receipt, durability -> reply.refuse(notLiked())));
+                return;
             }
         }
         submit(new Pending(tap, reply));
@@ -169,31 +198,94 @@ public final class TapService {
         }
 
         @Override
-        public void complete(TapResult result) {
+        public Optional<Receipt> receipt(TapResult result) {
+            return receiptFor(request(), result);
+        }
+
+        @Override
+        public void complete(TapResult result, Durability durability) {
             reply.guard(() -> {
                 if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
                     throw clockRefused();
                 }
-                reader.run(reply, from -> answer(result, from));
+                if (result.kind() == TapResult.Kind.FENCED) {
+                    reply.fenced();
+                } else {
+                    reader.run(reply, from -> answer(result, durability, from));
+                }
             });
         }
 
-        private void answer(TapResult result, LikeReader from) {
+        private void answer(TapResult result, Durability durability, LikeReader from) {
             // If a post is spread over shards, the tap's shard knows only a part of the count.
             PnVector columns = view.placement().spread() > 1 ? from.columns(key().subject()) : result.columns();
             boolean hidden = from.isHidden(request().post(), request().user());
-            TapOutcome outcome = TapOutcome.of(request(), result, columns);
+            TapOutcome outcome = request().outcome(result, columns);
             if (outcome.kind() == TapOutcome.Kind.NOT_LIKED) {
                 // Another unlike of the same user came after checkAndSubmit read the register.
                 throw notLiked();
             }
-            reply.taken(new Answer(key(), outcome, hidden, false, Optional.empty()));
+            reply.taken(new Answer(key(), outcome, durability, hidden, false, Optional.empty()));
         }
 
         @Override
         public void fail(String reason) {
             reply.refuse(unknown(reason));
         }
+    }
+
+    /** Goes the way of a tap, but changes no like. It ends when its receipt and earlier taps are durable. */
+    private static final class Barrier extends PendingTap {
+        private final Awaiting asker;
+        private final Optional<Receipt> receipt;
+        private final Consumer<Durability> then;
+
+        Barrier(TapRequest tap, Awaiting asker, Optional<Receipt> receipt, Consumer<Durability> then) {
+            super(tap);
+            this.asker = asker;
+            this.receipt = receipt;
+            this.then = then;
+        }
+
+        @Override
+        public boolean writes() {
+            return false;
+        }
+
+        @Override
+        public Optional<Receipt> receipt(TapResult result) {
+            return receipt;
+        }
+
+        @Override
+        public Executor executor() {
+            return asker.executor();
+        }
+
+        @Override
+        public void complete(TapResult result, Durability durability) {
+            asker.guard(() -> then.accept(durability));
+        }
+
+        @Override
+        public void fail(String reason) {
+            asker.refuse(unknown(reason));
+        }
+    }
+
+    /** The receipt of a tap that a replica took; empty if the tap has no idempotency key. Runs on the writer's thread. */
+    Optional<Receipt> receiptFor(TapRequest tap, TapResult result) {
+        if (tap.receiptKey().isEmpty()) {
+            return Optional.empty();
+        }
+        TapOutcome outcome = tap.outcome(result, result.columns());
+        boolean partial = view.placement().spread() > 1 && outcome.kind() != TapOutcome.Kind.NOT_LIKED;
+        return tap.receipt(partial ? outcome.withCount(TapOutcome.COUNT_UNKNOWN) : outcome);
+    }
+
+    /** Whether a replayed answer must ask the siblings for its durability. The first answer may have said "node". */
+    boolean confirmsReplays() {
+        return siblings.areLinked();
     }
 
     /** As {@link #submit}, for a caller that handles a refusal itself. */
@@ -294,6 +386,12 @@ public final class TapService {
         }
 
         @Override
+        public void fenced() {
+            release.run();
+            reply.fenced();
+        }
+
+        @Override
         public void refuse(ProblemException problem) {
             release.run();
             reply.refuse(problem);
@@ -322,22 +420,23 @@ public final class TapService {
         if (receipt.outcome().kind() == TapOutcome.Kind.NOT_LIKED) {
             throw notLiked().with(REPLAYED, "true");
         }
-        reply.taken(replay(tap, receipt.outcome()));
+        replay(tap, receipt.outcome(), reply);
     }
 
-    private Answer replay(TapRequest tap, TapOutcome first) {
+    private void replay(TapRequest tap, TapOutcome first, Reply reply) {
         Register register = reader.register(tap.key());
         SessionOverlay now = SessionOverlay.of(register, tap.lastTap());
         boolean moved = now.bySession() || !register.stamp().equals(first.version());
         TapOutcome outcome = first.count() != TapOutcome.COUNT_UNKNOWN
                 ? first
-                : new TapOutcome(
-                        first.kind(),
-                        first.liked(),
-                        first.version(),
-                        reader.columns(tap.key().subject()).count());
+                : first.withCount(reader.columns(tap.key().subject()).count());
         boolean hidden = reader.isHidden(tap.post(), tap.user());
-        return new Answer(tap.key(), outcome, hidden, true, moved ? Optional.of(now.liked()) : Optional.empty());
+        Optional<Boolean> current = moved ? Optional.of(now.liked()) : Optional.empty();
+        Consumer<Durability> answer =
+                durability -> reply.taken(new Answer(tap.key(), outcome, durability, hidden, true, current));
+        if (!confirmsReplays() || offer(new Barrier(tap, reply, Optional.empty(), answer)) != Taps.Accepted.TAKEN) {
+            answer.accept(Durability.NODE);
+        }
     }
 
     /**

@@ -48,8 +48,17 @@ public final class RateLimits {
         String user = request.caller().user();
         if (user != null) {
             addresses.ifPresent(gate -> gate.identified(request, user));
-            users.ifPresent(buckets -> buckets.take(user));
+            countUser(user);
         }
+    }
+
+    /**
+     * Counts one request of a user.
+     *
+     * @throws ProblemException 429 if the user's limit is exceeded
+     */
+    public void countUser(String user) {
+        users.ifPresent(buckets -> buckets.take(user));
     }
 
     /** What an operator should change about limits, in a sentence; empty if nothing. */

@@ -1,7 +1,6 @@
 package dev.likewise.node.http.live;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.node.api.Receipts.ReceiptKey;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
@@ -21,6 +20,7 @@ import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.WebSocket;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,14 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.replication.proto.ForwardedRead;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -146,7 +150,7 @@ public final class Dispatcher {
         RouteSpec spec = head.method().equals(HttpMethod.OPTIONS)
                 ? new RouteSpec(head.method(), "/", Media.NONE, RouteSpec.Body.IGNORED, this::options)
                 : match.resource().spec(head.method());
-        Request request = new Request(head, target, spec, match, connection, server);
+        Request request = new Request(head, target, spec, match, connection.client(), connection.readAfter(), server);
         gate.check(request);
         requireAccepted(request, spec);
         spec.route().admit(request);
@@ -182,6 +186,23 @@ public final class Dispatcher {
             Runnable route = () -> request.spec().route().handle(request, responder);
             identification.identify(request, responder, () -> responder.guard(route));
         });
+    }
+
+    /** Runs a read that a sibling has admitted, and whose user it has identified. */
+    void runForwarded(String user, ForwardedRead read, HttpServer server, Responder responder) {
+        HttpRequest head = new DefaultHttpRequest(
+                HttpVersion.HTTP_1_1, HttpMethod.valueOf(read.getMethod()), read.getTarget(), HeaderBlock.UNCHECKED);
+        head.headers().set(HeaderNames.SESSION, read.getSession());
+        Request.Target target = Request.Target.parse(head.uri());
+        Router.Match match = router.find(target.path());
+        if (match == null) {
+            throw new ProblemException(ProblemType.NOT_READABLE, "this version does not have the path");
+        }
+        Request request =
+                new Request(head, target, match.resource().spec(head.method()), match, null, System.nanoTime(), server);
+        request.setCaller(new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted()));
+        request.setBody(read.getBody().toByteArray());
+        request.spec().route().handle(request, responder);
     }
 
     /** @param request {@code null} if the request reached no route */

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.util.AsciiString;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Headers that many answers share. They are checked and encoded once. Immutable. */
@@ -37,6 +38,11 @@ public final class HeaderBlock {
 
     HeaderBlock and(HeaderBlock more) {
         return new HeaderBlock(Stream.concat(Stream.of(namesAndValues), Stream.of(more.namesAndValues)));
+    }
+
+    /** Name, value, name, value. */
+    List<String> texts() {
+        return Stream.of(namesAndValues).map(AsciiString::toString).toList();
     }
 
     void addTo(HttpHeaders headers) {

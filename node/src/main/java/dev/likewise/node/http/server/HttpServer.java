@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -42,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -63,6 +65,7 @@ public final class HttpServer implements AutoCloseable {
 
     private record DatedHeaders(long second, HeaderBlock headers) {}
 
+    private final EventLoops loops;
     private final Dispatcher dispatcher;
     private final HeaderBlock common;
     private final Timeouts timeouts;
@@ -91,6 +94,7 @@ public final class HttpServer implements AutoCloseable {
             Clock clock,
             Optional<Tls> tls)
             throws IOException {
+        this.loops = loops;
         this.dispatcher = dispatcher;
         this.common = common.and(dispatcher.cors().common());
         this.timeouts = timeouts;
@@ -152,6 +156,20 @@ public final class HttpServer implements AutoCloseable {
     /** Bytes of request bodies that are in memory now. */
     public long bodyBytesHeld() {
         return dispatcher.bodyBytesHeld();
+    }
+
+    /** One of the event loops, in turn, for a request that has no connection here. */
+    public Executor nextLoop() {
+        return loops.group.next();
+    }
+
+    /**
+     * Runs a read that a sibling has forwarded. Call this on the responder's executor.
+     *
+     * @throws ProblemException to refuse the read
+     */
+    public void runForwarded(String user, ForwardedRead read, Responder responder) {
+        dispatcher.runForwarded(user, read, this, responder);
     }
 
     Dispatcher dispatcher() {

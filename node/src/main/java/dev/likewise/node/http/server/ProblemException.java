@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.replication.proto.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,6 +50,30 @@ public final class ProblemException extends RuntimeException {
     /** Like {@link #field(String, String)}, with another status than 400. */
     public static ProblemException field(ProblemType type, String field, String detail) {
         return new ProblemException(type, field, detail);
+    }
+
+    /** The problem that a user's home has sent. */
+    public static ProblemException of(Problem sent) {
+        ProblemException problem =
+                new ProblemException(ProblemType.valueOf(sent.getType()), sent.getField(), sent.getDetail());
+        problem.retrySeconds = sent.getRetrySeconds();
+        problem.shed = sent.getShed().isEmpty() ? null : ShedReason.valueOf(sent.getShed());
+        problem.headers.addAll(sent.getHeadersList());
+        problem.members.addAll(sent.getMembersList());
+        return problem;
+    }
+
+    /** This problem for the sibling that has forwarded the request. */
+    public Problem toForward() {
+        return Problem.newBuilder()
+                .setType(type.name())
+                .setField(field)
+                .setDetail(getMessage())
+                .setRetrySeconds(retrySeconds)
+                .setShed(shed == null ? "" : shed.name())
+                .addAllHeaders(headers)
+                .addAllMembers(members)
+                .build();
     }
 
     /** Adds {@code Retry-After}. */

@@ -24,6 +24,10 @@ public final class Query {
         this.raw = raw;
     }
 
+    String raw() {
+        return raw;
+    }
+
     /**
      * One parameter, decoded; {@code null} if it is not there.
      *

@@ -1,5 +1,7 @@
 package dev.likewise.node.http.server;
 
+import com.google.protobuf.ByteString;
+import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -29,16 +31,17 @@ public final class Request {
             Target target,
             RouteSpec spec,
             Router.Match match,
-            Connection connection,
+            InetAddress client,
+            long readAfter,
             HttpServer server) {
         this.spec = spec;
         this.match = match;
         this.method = head.method();
         this.target = target;
         this.headers = head.headers();
-        this.client = connection.client();
+        this.client = client;
         this.server = server;
-        this.readAfter = connection.readAfter();
+        this.readAfter = readAfter;
     }
 
     public HttpMethod method() {
@@ -131,7 +134,24 @@ public final class Request {
         return headers;
     }
 
-    /** The other end of the connection: the client itself, or a proxy. */
+    /** Whether a sibling has forwarded this request. */
+    public boolean isForwarded() {
+        return client == null;
+    }
+
+    /** This read for the home of its user. Of the headers it keeps only the session. */
+    public ForwardedRead toForward() {
+        return ForwardedRead.newBuilder()
+                .setMethod(method.name())
+                .setTarget(target.path() + '?' + target.query().raw())
+                .setSession(headers.get(HeaderNames.SESSION, ""))
+                .setBody(ByteString.copyFrom(body))
+                .addAllScopes(caller.scopes())
+                .setTrusted(caller.trusted())
+                .build();
+    }
+
+    /** The other end of the connection: the client itself, or a proxy. {@code null} for a forwarded request. */
     public InetAddress client() {
         return client;
     }

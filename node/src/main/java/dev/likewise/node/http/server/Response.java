@@ -1,5 +1,7 @@
 package dev.likewise.node.http.server;
 
+import com.google.protobuf.ByteString;
+import dev.likewise.replication.proto.ReadAnswer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -56,6 +58,24 @@ public final class Response {
     /** The same, from a writer that is not used any further. */
     public static Response of(HttpResponseStatus status, HeaderBlock fixed, JsonBytes body) {
         return new Response(status, fixed, body.array(), body.length());
+    }
+
+    /** The answer that a user's home has sent. */
+    public static Response of(ReadAnswer sent) {
+        return of(
+                HttpResponseStatus.valueOf(sent.getStatus()),
+                HeaderBlock.of(sent.getHeadersList().toArray(String[]::new)),
+                sent.getBody().toByteArray());
+    }
+
+    /** This answer for the sibling that has forwarded the request. It must not be streamed. */
+    public ReadAnswer toForward() {
+        return ReadAnswer.newBuilder()
+                .setStatus(status.code())
+                .addAllHeaders(fixed.texts())
+                .addAllHeaders(extra)
+                .setBody(ByteString.copyFrom(body, 0, length))
+                .build();
     }
 
     /** An answer of type {@code application/json}. */

@@ -11,6 +11,10 @@ import java.util.Locale;
  * Compares this node's wall clock with the clocks of connected peers. Only a majority can show that this node's clock
  * is the wrong one. With a single peer there is no majority, so both nodes warn and continue.
  *
+ * <p>The nodes of a region usually share a time source, and are wrong together. So a region has one vote. Otherwise
+ * two regions of two nodes would outvote each other, and no node would take taps. Siblings have a vote each only when
+ * this node's own region is divided.
+ *
  * <p>Source: Marzullo's majority of agreeing clocks, as in NTP, RFC 5905, section 11.2.1; reduced to "more peers agree
  * with each other than with this node".
  */
@@ -35,12 +39,17 @@ final class ClockWatch {
     /** The verdict, and a sentence for a person; empty for {@link Verdict#RIGHT}. */
     record Judgement(Verdict verdict, String sentence) {}
 
-    private record Clock(String peer, long offsetMicros, long errorMicros) {}
+    private record Clock(String peer, String region, long offsetMicros, long errorMicros) {}
 
+    private final String region;
     private final long limitMicros;
 
-    /** @param limitMicros the setting {@code max-clock-drift} */
-    ClockWatch(long limitMicros) {
+    /**
+     * @param region this node's region
+     * @param limitMicros the setting {@code max-clock-drift}
+     */
+    ClockWatch(String region, long limitMicros) {
+        this.region = region;
         this.limitMicros = limitMicros;
     }
 
@@ -53,7 +62,8 @@ final class ClockWatch {
         double limit = (before == Verdict.RIGHT ? OFF : BACK) * limitMicros;
         List<Clock> clocks = peers.stream()
                 .filter(peer -> peer.state().equals("up") && peer.roundTripMicros() >= 0)
-                .map(peer -> new Clock(peer.replica(), peer.clockOffsetMicros(), peer.roundTripMicros() / 2))
+                .map(peer ->
+                        new Clock(peer.replica(), peer.region(), peer.clockOffsetMicros(), peer.roundTripMicros() / 2))
                 .sorted(Comparator.comparingLong(Clock::offsetMicros))
                 .toList();
         List<Clock> off = clocks.stream()
@@ -63,7 +73,10 @@ final class ClockWatch {
             return new Judgement(Verdict.RIGHT, "");
         }
         List<Clock> agreed = largestAgreement(off);
-        if (agreed.size() >= 2 && agreed.size() > clocks.size() - off.size()) {
+        List<Clock> near = clocks.stream().filter(clock -> !off.contains(clock)).toList();
+        boolean divided = agreed.stream().anyMatch(this::isSibling);
+        long against = votes(agreed, divided);
+        if (against >= 2 && against > votes(near, divided)) {
             return new Judgement(
                     Verdict.WRONG,
                     "this node's clock is off by " + millis(-median(agreed)) + " from " + names(agreed)
@@ -75,7 +88,18 @@ final class ClockWatch {
                         + " from this node's: set right the one that is wrong");
     }
 
-    /** The largest group of clocks that all agree with each other. */
+    private long votes(List<Clock> clocks, boolean eachSibling) {
+        return clocks.stream()
+                .map(clock -> eachSibling && isSibling(clock) ? clock.peer() : clock.region())
+                .distinct()
+                .count();
+    }
+
+    private boolean isSibling(Clock clock) {
+        return clock.region().equals(region);
+    }
+
+    /** Among the groups of clocks that all agree with each other, the group with the most votes. */
     private List<Clock> largestAgreement(List<Clock> sorted) {
         List<Clock> largest = List.of();
         for (int first = 0; first < sorted.size(); first++) {
@@ -85,7 +109,7 @@ final class ClockWatch {
                     group.add(clock);
                 }
             }
-            largest = group.size() > largest.size() ? group : largest;
+            largest = votes(group, true) > votes(largest, true) ? group : largest;
         }
         return largest;
     }

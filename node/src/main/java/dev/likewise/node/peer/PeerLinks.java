@@ -91,7 +91,7 @@ public final class PeerLinks implements Retirements {
         this.loop = sockets.loop();
         this.table = new LinkTable(settings, clock, sockets, faults, inbox);
         this.board = new StatusBoard(node, table);
-        this.clockWatch = new ClockWatch(settings.maxClockDriftMicros());
+        this.clockWatch = new ClockWatch(node.self().region(), settings.maxClockDriftMicros());
         this.inbox = inbox;
         this.node = node;
     }

@@ -15,7 +15,7 @@ class ClockWatchTest {
     private static final long LIMIT_MICROS = 500_000;
     private static final long ROUND_TRIP_MICROS = 2_000;
 
-    private final ClockWatch watch = new ClockWatch(LIMIT_MICROS);
+    private final ClockWatch watch = new ClockWatch("eu", LIMIT_MICROS);
 
     private static PeerStatus peer(String name, String state, long offsetMillis, long roundTripMicros) {
         return new PeerStatus(name, "eu", "", state, "", true, 0, 0, roundTripMicros, 1_000 * offsetMillis, 0, 0, 0, 0);
@@ -93,5 +93,27 @@ class ClockWatchTest {
                 List.of(peer("a", "up", 350, ROUND_TRIP_MICROS), peer("b", "up", 350, ROUND_TRIP_MICROS));
         assertThat(watch.judge(peers, Verdict.RIGHT).verdict()).isEqualTo(Verdict.RIGHT);
         assertThat(watch.judge(peers, Verdict.WRONG).verdict()).isEqualTo(Verdict.WRONG);
+    }
+
+    /** This node is in {@code eu}. */
+    @ParameterizedTest
+    @CsvSource({
+        "us:2000 us:2000, DOUBTED",
+        "eu:0 us:2000 us:2000, DOUBTED",
+        "ap:0 us:2000 us:2000 us:2000, DOUBTED",
+        "eu:2000 us:2000 us:2000, WRONG",
+        "eu:0 eu:0 us:2000 ap:2000, WRONG",
+        "sa:900 sa:900 sa:900 us:2000 ap:2000, WRONG"
+    })
+    void aRegionHasOneVote(String offsetsMillis, Verdict verdict) {
+        List<PeerStatus> peers = new ArrayList<>();
+        for (String peer : offsetsMillis.split(" ")) {
+            String region = peer.split(":")[0];
+            long offset = 1_000 * Long.parseLong(peer.split(":")[1]);
+            peers.add(new PeerStatus(
+                    "p" + peers.size(), region, "", "up", "", true, 0, 0, ROUND_TRIP_MICROS, offset, 0, 0, 0, 0));
+        }
+
+        assertThat(watch.judge(peers, Verdict.RIGHT).verdict()).isEqualTo(verdict);
     }
 }

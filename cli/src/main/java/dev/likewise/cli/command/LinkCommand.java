@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "link",
         description = "Injects a fault into a node's link to a peer, or heals the link. The node must run under"
-                + " 'likewise dev' or with chaos true.",
+                + " 'likewise dev' or with chaos true. With several --admin, each of these nodes gets the fault.",
         footer = {
             "",
             "Examples:",
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class LinkCommand extends ClientCommand {
     @Parameters(
             paramLabel = "PEER",
-            description = "The peer: its region, region/node, node name or replica id, if that names exactly one.")
+            description = "A node's name, region/node or replica id; or a region, for all its nodes.")
     String peer;
 
     @Option(names = "--cut", description = "Drop all frames.")
@@ -64,12 +64,13 @@ public final class LinkCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         check();
-        AdminClient node = adminClient("link works on one node");
         Map<String, Object> fault = fault();
-        if (heal) {
-            node.healLink(peer);
-        } else {
-            node.putLink(peer, fault);
+        for (AdminClient node : adminClients()) {
+            if (heal) {
+                node.healLink(peer);
+            } else {
+                node.putLink(peer, fault);
+            }
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("peer", peer);

@@ -8,8 +8,8 @@ public interface Faults {
     /**
      * Puts a fault on the link to a peer. It replaces the earlier fault in that direction.
      *
-     * @param peer a replica id, {@code region/node}, a node name or a region
-     * @throws IllegalArgumentException if this is not the name of exactly one peer
+     * @param peer a replica id, {@code region/node}, a node name, or a region for all its nodes
+     * @throws IllegalArgumentException if this names no peer, or peers of several regions
      */
     void putLinkFault(String peer, LinkFault fault);
 

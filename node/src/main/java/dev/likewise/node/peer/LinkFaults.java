@@ -45,17 +45,17 @@ public final class LinkFaults {
     }
 
     /**
-     * Sets the fault on the link to a node, and replaces the previous fault in that direction. A fault without any
-     * effect heals the link.
+     * Sets the fault on the link to a node, or on the links to all known nodes of a region. It replaces the previous
+     * fault in that direction. A fault without any effect heals the link.
      *
-     * @param peer a replica id, {@code region/node}, a node name or a region, if it names exactly one known peer
-     * @throws IllegalArgumentException if it names none or several
+     * @param peer a replica id, {@code region/node}, a node name or a region
+     * @throws IllegalArgumentException if it names no peer, or peers of several regions
      */
     public void put(String peer, LinkFault fault) {
-        String node = directory.resolve(peer);
+        List<String> nodes = directory.resolve(peer);
         synchronized (this) {
             Map<String, PeerFault> next = new HashMap<>(inForce);
-            set(next, node, of(node).with(fault, ticks.getAsLong()));
+            nodes.forEach(node -> set(next, node, of(node).with(fault, ticks.getAsLong())));
             inForce = Map.copyOf(next);
         }
         changed.run();
@@ -249,22 +249,22 @@ public final class LinkFaults {
         }
 
         /**
-         * The one node that a name means.
+         * The nodes that a name means: one node, or all peers in a region.
          *
          * @param name a replica id, {@code region/node}, a node name or a region
-         * @throws IllegalArgumentException if it means none or several
+         * @throws IllegalArgumentException if it means no peer, or peers of several regions
          */
-        String resolve(String name) {
+        List<String> resolve(String name) {
             List<String> meant = nodes.stream()
                     .filter(node -> names(node).anyMatch(name::equals))
                     .sorted()
                     .toList();
-            if (meant.size() == 1) {
-                return meant.get(0);
+            if (meant.stream().map(node -> node.split("/")[0]).distinct().count() == 1) {
+                return meant;
             }
             String replicaOf = name.replaceFirst("^([^/]*/[^/]*)/[^/]*$", "$1");
             if (nodes.contains(replicaOf)) {
-                return replicaOf;
+                return List.of(replicaOf);
             }
             String known =
                     nodes.isEmpty() ? "it knows none yet" : "its peers are " + String.join(", ", new TreeSet<>(nodes));

@@ -32,17 +32,18 @@ class LinkFaultsTest {
 
     @Test
     void aPeerIsNamedByReplicaNodeOrRegion() {
-        assertThat(directory.resolve("us/us-1/c")).isEqualTo("us/us-1");
-        assertThat(directory.resolve("us/us-1")).isEqualTo("us/us-1");
-        assertThat(directory.resolve("us-2")).isEqualTo("us/us-2");
-        assertThat(directory.resolve("eu")).as("the other one there").isEqualTo("eu/eu-2");
+        assertThat(directory.resolve("us/us-1/c")).containsExactly("us/us-1");
+        assertThat(directory.resolve("us/us-1")).containsExactly("us/us-1");
+        assertThat(directory.resolve("us-2")).containsExactly("us/us-2");
+        assertThat(directory.resolve("eu")).as("the other one there").containsExactly("eu/eu-2");
     }
 
     @Test
     void aNameOfNoneOrSeveralIsRefusedWithWhatThereIs() {
-        assertThatThrownBy(() -> faults.put("us", CUT))
+        Directory twins = new Directory(ReplicaId.parse("eu/eu-1/a"), members("ap/n1/b", "us/n1/c"));
+        assertThatThrownBy(() -> twins.resolve("n1"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("'us' is several peers of eu/eu-1: say which of us/us-1, us/us-2");
+                .hasMessage("'n1' is several peers of eu/eu-1: say which of ap/n1, us/n1");
         assertThatThrownBy(() -> faults.put("ap", CUT))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'ap' is no peer of eu/eu-1: its peers are eu/eu-2, us/us-1, us/us-2");
@@ -60,7 +61,7 @@ class LinkFaultsTest {
                 .with(ReplicaId.parse("us/us-1/c"), Member.UNKNOWN.asRetired())
                 .with(ReplicaId.parse("us/us-2/d"), Member.UNKNOWN.asRetired()));
 
-        assertThat(directory.resolve("us")).isEqualTo("us/us-2");
+        assertThat(directory.resolve("us")).containsExactly("us/us-2");
     }
 
     @Test
@@ -105,5 +106,15 @@ class LinkFaultsTest {
         faults.expire();
         assertThat(faults.inForce()).isEmpty();
         assertThat(changes).hasValue(before + 2);
+    }
+
+    @Test
+    void aRegionMeansAllItsNodes() {
+        faults.put("us", CUT);
+        assertThat(faults.inForce()).containsOnlyKeys("us/us-1", "us/us-2");
+        faults.heal("us-1");
+        assertThat(faults.inForce()).containsOnlyKeys("us/us-2");
+        faults.heal("us");
+        assertThat(faults.inForce()).isEmpty();
     }
 }

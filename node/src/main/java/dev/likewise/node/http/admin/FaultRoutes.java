@@ -120,7 +120,8 @@ record FaultRoutes(NodeView view, Faults faults) {
                 found.addAll(list);
             }
         });
-        return found;
+        // The links to the nodes of a region usually have the same fault.
+        return found.stream().distinct().toList();
     }
 
     /**

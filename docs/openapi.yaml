@@ -343,7 +343,8 @@ paths:
       tags: [node]
       summary: The changes that this replica has counted, as a page or a stream of events.
       description: |
-        Needs the scope `events:read` under `auth jwt`. A cursor is valid only at the replica that gave it. With
+        Needs the scope `events:read` under `auth jwt`. Each node has its own events, and a cursor is valid only at the
+        replica that gave it. So read every node at its own address, not through a load balancer. With
         `Accept: text/event-stream` the answer is a stream. Otherwise it is one page.
       parameters:
         - name: after
@@ -1337,7 +1338,7 @@ paths:
       - name: peer
         in: path
         required: true
-        description: a replica id (slashes as `%2F`), `region/node`, a node or a region, if it names exactly one peer
+        description: a replica id (slashes as `%2F`), `region/node`, a node, or a region for all its nodes
         schema:
           type: string
     get:
@@ -1678,6 +1679,10 @@ components:
       headers:
         Likewise-Cursor:
           description: the cursor for the next request; only for pages
+          schema:
+            type: string
+        Likewise-Siblings:
+          description: the other nodes of this region, with commas between; each has its own events. Only on a page, and only if there are any
           schema:
             type: string
         Likewise-More:

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -383,5 +384,29 @@ class EventsTest {
             assertThat(away.headers().firstValue("Retry-After")).isPresent();
             assertThat(small.get("/v1/events").statusCode()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void aSiblingSaysWhereTheOtherFeedIs() {
+        HttpResponse<String> alone = running.get("/v1/events");
+        assertThat(alone.headers().firstValue("Likewise-Siblings")).isEmpty();
+        String next = "/v1/events?after="
+                + alone.headers().firstValue("Likewise-Cursor").orElseThrow();
+        MemberTable before = running.node.members;
+        var first = before.get(FakeNode.SELF);
+        ReplicaId second = ReplicaId.of("us", "us-2", "0cc");
+        running.node.self = second;
+
+        running.node.members = before.with(second, before.get(FakeNode.OTHER));
+        assertThat(running.get("/v1/events").headers().firstValue("Likewise-Siblings"))
+                .hasValue("us-1");
+        assertThat(running.get(next).body())
+                .contains("ask us-1 at " + first.http().get(0));
+
+        running.node.members = before.with(second, first);
+        assertThat(running.get(next).body()).contains("ask us-1 at its own address, not through a load balancer");
+
+        running.node.members = running.node.members.with(FakeNode.SELF, first.asRetired());
+        assertThat(running.get(next).body()).contains("that replica is retired and its feed has ended");
     }
 }

@@ -6,6 +6,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
@@ -71,6 +72,10 @@ final class Givens {
     /** What the other region wrote won over a like here. */
     static void corrected(RunningNode running) {
         running.node.events.correction(0, RegisterKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));
+    }
+
+    static void sibling(RunningNode running) {
+        running.node.members = running.node.members.with(ReplicaId.of("us", "us-2", "0cc"), Member.UNKNOWN);
     }
 
     static void retired(RunningNode running) {

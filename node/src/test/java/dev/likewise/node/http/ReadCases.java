@@ -104,6 +104,7 @@ final class ReadCases {
                 all.named("a correction").after(Givens::corrected),
                 all.named("a retired replica").after(Givens::retired),
                 all.named("no events"),
+                all.named("events of one of two nodes").after(Givens::sibling),
                 all.named("followed events").with("Accept", "text/event-stream").after(Givens::liked),
                 all.named("followed events, again")
                         .with("Accept", "text/event-stream")

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.EventLog;
@@ -9,8 +10,10 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.replication.feed.FeedPosition;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -122,7 +125,22 @@ final class EventCursors {
         return ProblemException.field(
                 AFTER,
                 "after: a cursor of " + owner.get() + ", and this is " + self
-                        + " (expected: a cursor of this node's own feed)");
+                        + " (expected: a cursor of this node's own feed; " + advice(owner.get()) + ")");
+    }
+
+    /** Where the feed of another replica is. */
+    private String advice(ReplicaId owner) {
+        MemberTable members = view.members();
+        if (members.retired().contains(owner)) {
+            return "that replica is retired and its feed has ended, so read the counts that you keep again";
+        }
+        // An address that two nodes advertise belongs to a load balancer.
+        List<String> urls = new ArrayList<>(members.get(owner).http());
+        members.active().stream()
+                .filter(other -> !other.equals(owner))
+                .forEach(other -> urls.removeAll(members.get(other).http()));
+        return "ask " + owner.node() + " at " + (urls.isEmpty() ? "its own address" : urls.get(0))
+                + ", not through a load balancer";
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.http.events.EventCursors.EventCursor;
 import dev.likewise.node.http.events.EventFeed.EventLine;
@@ -18,6 +19,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * {@code GET /v1/events}: a page of the feed, or a stream. The feed is for back ends, so a caller with the scope also
@@ -27,6 +29,7 @@ public final class EventsRoute implements Route {
     private static final String SCOPE = "events:read";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final String MORE = "Likewise-More";
+    private static final String SIBLINGS = "Likewise-Siblings";
     private static final HeaderBlock LINES = HeaderBlock.of(
             "Content-Type", "application/x-ndjson", "Cache-Control", "no-store", "Vary", "Accept, Authorization");
     private static final HeaderBlock EVENTS = HeaderBlock.of(
@@ -97,9 +100,22 @@ public final class EventsRoute implements Route {
         for (EventLine line : page.lines()) {
             body.writeBytes(line.json().raw('\n').toBytes());
         }
-        return Response.of(HttpResponseStatus.OK, LINES, body.toByteArray())
+        Response response = Response.of(HttpResponseStatus.OK, LINES, body.toByteArray())
                 .with(EventCursors.HEADER, cursors.text(page.next()))
                 .with(MORE, Boolean.toString(page.more()));
+        String siblings = siblings();
+        return siblings.isEmpty() ? response : response.with(SIBLINGS, siblings);
+    }
+
+    /** A consumer that reads only this node misses the events of these nodes. */
+    private String siblings() {
+        ReplicaId self = services.view().self();
+        return services.view().members().active().stream()
+                .filter(member -> member.region().equals(self.region()))
+                .map(ReplicaId::node)
+                .filter(node -> !node.equals(self.node()))
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     private Response stream(Request request, EventPage first) {

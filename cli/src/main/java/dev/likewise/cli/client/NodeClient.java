@@ -161,15 +161,17 @@ public final class NodeClient implements AutoCloseable {
      * @param lines one JSON object each, as the node wrote it
      * @param next the cursor for the next page
      * @param more whether the next page has events now
+     * @param siblings the names of the region's other nodes, with commas between; empty if there are none
      */
-    public record EventsPage(List<String> lines, String next, boolean more) {
+    public record EventsPage(List<String> lines, String next, boolean more, String siblings) {
         private static EventsPage of(HttpAnswer answer) {
             String next = answer.header("Likewise-Cursor")
                     .orElseThrow(() -> new JsonException("no Likewise-Cursor in an answer with events"));
             return new EventsPage(
                     new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
                     next,
-                    answer.header("Likewise-More").orElse("").equals("true"));
+                    answer.header("Likewise-More").orElse("").equals("true"),
+                    answer.header("Likewise-Siblings").orElse(""));
         }
     }
 
@@ -180,6 +182,17 @@ public final class NodeClient implements AutoCloseable {
             json.list("regions").forEach(region -> regions.put(region.text("region"), region.texts("http")));
             return regions;
         });
+    }
+
+    /** The node's own region, and the regions to which it has a link. */
+    public List<String> linkedRegions() {
+        return caller.send(
+                        Who.ANONYMOUS.call("GET", "v1", "regions"),
+                        json -> json.list("regions").stream()
+                                .filter(region -> region.optionalText("state").equals(Optional.of("up")))
+                                .map(region -> region.text("region"))
+                                .toList())
+                .value();
     }
 
     /** The members that the node waits for and has never heard from. */
@@ -204,15 +217,18 @@ public final class NodeClient implements AutoCloseable {
      * @param changed whether this tap changed it
      * @param superseded whether a newer tap stands instead
      * @param version of the tap
+     * @param durability {@code region} if two nodes have the tap on disk, {@code node} if one has
      */
-    public record TapAnswer(boolean liked, boolean changed, boolean superseded, Counted counted, String version) {
+    public record TapAnswer(
+            boolean liked, boolean changed, boolean superseded, Counted counted, String version, String durability) {
         static TapAnswer of(JsonObject json) {
             return new TapAnswer(
                     json.flag("liked"),
                     json.flag("changed"),
                     json.optionalFlag("superseded"),
                     Counted.of(json),
-                    json.text("version"));
+                    json.text("version"),
+                    json.optionalText("durability").orElse(""));
         }
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise compare}. */
 @Command(
         name = "compare",
-        description = "Compares posts between regions, column by column. Exit code 0 if they agree, else 1.",
+        description = "Compares posts between nodes, column by column. Exit code 0 if they agree, else 1.",
         footer = {
             "",
             "Examples:",
@@ -42,7 +42,7 @@ public final class CompareCommand extends ClientCommand {
             names = "--wait",
             paramLabel = "TIME",
             defaultValue = "0s",
-            description = "Wait up to this time for the regions to agree.")
+            description = "Wait up to this time for the nodes to agree.")
     Duration atMost;
 
     public CompareCommand(Shell shell) {

@@ -69,11 +69,7 @@ public final class CountCommand extends ClientCommand {
                                     + ", so likes may be missing; "
                                     + retireHint(unheard.get(0), givenAdmin()));
         }
-        if (!counts.behind().isEmpty() && isAllOthers(counts.behind(), node)) {
-            return Optional.of("this node is joining or cut off: it hears nothing of "
-                    + String.join(", ", counts.behind()) + ", so the counts may be old");
-        }
-        return Optional.empty();
+        return counts.behind().isEmpty() ? Optional.empty() : doubtIfAllAreBehind(counts.behind(), node);
     }
 
     private static List<String> unheard(NodeClient node) {
@@ -85,14 +81,22 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
-    private static boolean isAllOthers(List<String> behind, NodeClient node) {
+    private static Optional<String> doubtIfAllAreBehind(List<String> behind, NodeClient node) {
         try {
             Answer<Map<String, List<String>>> regions = node.regions();
-            return regions.value().keySet().stream()
+            boolean all = regions.value().keySet().stream()
                     .allMatch(region -> region.equals(regions.region()) || behind.contains(region));
+            if (!all) {
+                return Optional.empty();
+            }
+            // One silent node makes its whole region count as behind, although this node still reaches the siblings.
+            String why = node.linkedRegions().containsAll(behind)
+                    ? "this node lacks the recent taps of a node in "
+                    : "this node is joining or cut off: it hears nothing of ";
+            return Optional.of(why + String.join(", ", behind) + ", so the counts may be old");
         } catch (Failure e) {
             // Show the counts even if this check fails.
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -7,6 +7,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,9 @@ import picocli.CommandLine.Option;
         description = "Prints what a node has counted, as events in log order: one JSON object per line, each"
                 + " once. The deltas of a post from all nodes add up to its count.",
         footer = {
+            "",
+            "Each node has its own events and cursors, also within a region. Run the command once for each node,"
+                    + " with the node's own address, not a load balancer's.",
             "",
             "To continue, give --after the cursor of the last event that you handled. --follow waits"
                     + " for a node that restarts, and neither misses nor repeats events. If the node no longer has"
@@ -74,6 +78,10 @@ public final class EventsCommand extends ClientCommand {
     private void print(NodeClient node, Who who, Output output) {
         long left = limit == null ? Long.MAX_VALUE : limit;
         EventsPage page = node.events(who, Optional.ofNullable(after), pageOf(left));
+        if (!page.siblings().isEmpty()) {
+            output.note("these are the events of one node; for the whole region also read "
+                    + Text.printable(page.siblings()) + ", and give each node's own address, not a load balancer's");
+        }
         while (true) {
             page.lines().forEach(shell.out()::println);
             left -= page.lines().size();
@@ -110,7 +118,7 @@ public final class EventsCommand extends ClientCommand {
                 isAway = true;
                 output.note(e.getMessage() + "; trying again");
             }
-            return new EventsPage(List.of(), page.next(), false);
+            return new EventsPage(List.of(), page.next(), false, page.siblings());
         }
     }
 }

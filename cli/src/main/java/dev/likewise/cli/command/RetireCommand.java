@@ -81,7 +81,20 @@ public final class RetireCommand extends ClientCommand {
         return "would retire " + member.replica()
                 + " (its link is " + link + ")"
                 + (link.equals("up") ? ", which is alive and will take no more taps" : "")
-                + ", for good; " + others + " active " + (others == 1 ? "member stays." : "members stay.");
+                + ", for good; " + others + " active " + (others == 1 ? "member stays." : "members stay.")
+                + (leavesOneNode(member, members)
+                        ? " Region " + member.region() + " then has one node, so its taps are on one disk."
+                        : "");
+    }
+
+    private static boolean leavesOneNode(MemberStatus leaving, List<MemberStatus> members) {
+        List<String> staying = members.stream()
+                .filter(other -> !other.retired() && !other.equals(leaving))
+                .filter(other -> other.region().equals(leaving.region()))
+                .map(MemberStatus::node)
+                .distinct()
+                .toList();
+        return staying.size() == 1 && !staying.contains(leaving.node());
     }
 
     private static void say(Output output, MemberStatus member, List<MemberStatus> members, String link) {

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param missing nodes that may answer later
  */
 record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
-    /** A node that did not answer. Its name is its region, if another node knows it; else its URL. */
+    /** A node that did not answer. Its name is its region, if that has no other address; else it has the URL. */
     record Missing(NodeClient node, String name, Failure why) {
         /** {@code us unreachable (connection refused)}. */
         String sentence() {
@@ -71,7 +71,7 @@ record Survey<T>(List<Answer<T>> answers, List<Missing> missing) {
     private static String name(URI url, Map<String, List<String>> regions) {
         return regions.entrySet().stream()
                 .filter(region -> region.getValue().contains(url.toString()))
-                .map(Map.Entry::getKey)
+                .map(region -> region.getValue().size() == 1 ? region.getKey() : url + " in " + region.getKey())
                 .findFirst()
                 .orElse(url.toString());
     }

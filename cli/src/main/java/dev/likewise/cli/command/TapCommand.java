@@ -27,7 +27,8 @@ public abstract class TapCommand extends ClientCommand {
     /** {@code likewise like}. */
     @Command(
             name = "like",
-            description = "Likes a post as a user. Liking it again changes nothing.",
+            description = "Likes a post as a user. Liking it again changes nothing. Says whether the like is on one"
+                    + " disk, or on two disks of the region.",
             footer = {
                 "",
                 "Examples:",
@@ -73,8 +74,17 @@ public abstract class TapCommand extends ClientCommand {
         Answer<TapAnswer> answer = nearest.call(node -> node.tap(who, post, like, strict()));
         output.result(
                 answer.bodyWithNode(),
-                sentence(answer.value(), who.user().orElse("you")) + " (" + answer.label() + ")");
+                sentence(answer.value(), who.user().orElse("you")) + " (" + answer.label() + disks(answer.value())
+                        + ")");
         return ExitCode.OK;
+    }
+
+    private static String disks(TapAnswer tap) {
+        return switch (tap.durability()) {
+            case "region" -> ", on two disks";
+            case "node" -> ", on one disk";
+            default -> "";
+        };
     }
 
     private String sentence(TapAnswer tap, String name) {

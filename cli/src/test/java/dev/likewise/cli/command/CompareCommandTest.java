@@ -177,4 +177,15 @@ class CompareCommandTest {
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(us.url()).contains(eu.url()).hasLineCount(1);
     }
+
+    @Test
+    void oneUnreachableNodeIsNotItsWholeRegion() {
+        String gone = "http://127.0.0.1:1";
+        String regions = "{\"regions\":[{\"region\":\"us\",\"http\":[\"" + us.url() + "\",\"" + gone + "\"]}]}";
+        us.answering(request -> request.path().equals("/v1/regions") ? FakeNode.Reply.json(regions) : null);
+
+        assertThat(CommandRun.of("compare", "p1", "--url", us.url(), "--url", gone)
+                        .lines())
+                .contains(gone + " in us unreachable (connection refused)");
+    }
 }

@@ -89,6 +89,16 @@ class ReadCommandsTest {
     }
 
     @Test
+    void oneSilentNodeOfAnotherRegionIsNoCut() {
+        us.answering(request -> request.path().equals("/v1/regions")
+                ? Reply.json("{\"regions\":[{\"region\":\"eu\",\"http\":[],\"state\":\"up\"}]}")
+                : fresh("2026-01-31T09:30:00.120Z", "[\"eu\"]"));
+
+        assertThat(CommandRun.of("count", "p1", "--url", us.url()).err())
+                .isEqualTo("likewise: this node lacks the recent taps of a node in eu, so the counts may be old\n");
+    }
+
+    @Test
     void doubtsThatCannotBeSettledAreNone() {
         us.answering(
                 request -> request.path().equals("/v1/regions") ? null : fresh("2026-01-31T09:30:00.120Z", "[\"eu\"]"));

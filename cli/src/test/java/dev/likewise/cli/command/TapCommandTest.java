@@ -36,7 +36,7 @@ class TapCommandTest {
         CommandRun run = CommandRun.of("like", "p1", "--user", "u1", "--url", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (us/us-1)\n");
+        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (us/us-1, on one disk)\n");
         assertThat(run.err()).isEmpty();
         assertThat(us.onlyRequest().method()).isEqualTo("POST");
         assertThat(us.onlyRequest().path()).isEqualTo("/v1/posts/p1/likes");
@@ -49,7 +49,7 @@ class TapCommandTest {
 
         assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url())
                         .out())
-                .isEqualTo("p1 was already liked by u1: 1 like (us/us-1)\n");
+                .isEqualTo("p1 was already liked by u1: 1 like (us/us-1, on one disk)\n");
     }
 
     @Test
@@ -58,10 +58,10 @@ class TapCommandTest {
 
         assertThat(CommandRun.of("unlike", "p1", "--user", "u1", "--url", us.url())
                         .out())
-                .isEqualTo("p1 is no longer liked by u1: 0 likes (us/us-1)\n");
+                .isEqualTo("p1 is no longer liked by u1: 0 likes (us/us-1, on one disk)\n");
         assertThat(CommandRun.of("unlike", "p1", "--user", "u1", "--url", us.url())
                         .out())
-                .isEqualTo("p1 was not liked by u1: 0 likes (us/us-1)\n");
+                .isEqualTo("p1 was not liked by u1: 0 likes (us/us-1, on one disk)\n");
     }
 
     @Test
@@ -215,7 +215,7 @@ class TapCommandTest {
                 "like", "p1", "--user", "u1", "--url", "http://127.0.0.1:" + freePort(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (eu/eu-1)\n");
+        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (eu/eu-1, on one disk)\n");
     }
 
     @Test
@@ -225,7 +225,7 @@ class TapCommandTest {
 
         CommandRun run = CommandRun.of("like", "p1", "--user", "u1", "--url", us.url(), "--url", eu.url());
 
-        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (eu/eu-1)\n");
+        assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (eu/eu-1, on one disk)\n");
     }
 
     @Test

@@ -34,6 +34,7 @@ class DemoHistoryTest {
     }
 
     private static TapAnswer answer(String version, boolean changed) {
-        return new TapAnswer(true, changed, false, new Counted(1, "1", false, false, Optional.empty()), version);
+        return new TapAnswer(
+                true, changed, false, new Counted(1, "1", false, false, Optional.empty()), version, "node");
     }
 }

@@ -43,7 +43,7 @@ class NodeCommandTest {
             String url = running.json().text("http");
             assertThat(running.json().text("replica")).startsWith("us/us-1/");
             assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", url).out())
-                    .isEqualTo("p1 is now liked by u1: 1 like (us/us-1)\n");
+                    .isEqualTo("p1 is now liked by u1: 1 like (us/us-1, on one disk)\n");
             assertThat(running.stop()).isEqualTo(ExitCode.OK);
         }
         try (RunningCommand again = new RunningCommand(node)) {

@@ -105,7 +105,7 @@ class TokenCommandTest {
 
             assertThat(CommandRun.of("like", "p1", "--token-file", file.toString(), "--url", url)
                             .out())
-                    .isEqualTo("p1 is now liked by you: 1 like (us/us-1)\n");
+                    .isEqualTo("p1 is now liked by you: 1 like (us/us-1, on one disk)\n");
             assertThat(CommandRun.of("likes", "-q", "--token-file", file.toString(), "--url", url)
                             .out())
                     .isEqualTo("p1\n");

@@ -37,6 +37,10 @@ public final class RunningCommand implements AutoCloseable {
         return out.toString();
     }
 
+    public String err() {
+        return err.toString();
+    }
+
     public JsonObject json() {
         return JsonObject.read(out().getBytes(StandardCharsets.UTF_8));
     }

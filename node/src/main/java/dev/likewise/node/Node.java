@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -194,27 +195,30 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * The nodes of one process, one per region, for development. One of them serves the console, and all the others
+     * The nodes of one process, for development. One of them serves the console, and all the others
      * under {@code /_dev/}. Safe for all threads.
      */
     public static final class LocalRegions implements Neighbours {
         private final Map<String, Node> nodes = new LinkedHashMap<>();
+        private final Map<String, String> regionsByNode = new LinkedHashMap<>();
 
-        /** Adds a region's node, or replaces it. */
-        public synchronized void add(String region, Node node) {
-            nodes.put(region, node);
+        /** Adds a node, or replaces the node of that name. */
+        public synchronized void add(NodeConfig config, Node node) {
+            nodes.put(config.name(), node);
+            regionsByNode.put(config.name(), config.region());
         }
 
         @Override
-        public synchronized List<String> regions() {
-            return List.copyOf(nodes.keySet());
+        public synchronized Map<String, List<String>> regions() {
+            return regionsByNode.keySet().stream()
+                    .collect(Collectors.groupingBy(regionsByNode::get, LinkedHashMap::new, Collectors.toList()));
         }
 
         @Override
-        public Optional<NodeHttp> servers(String region) {
+        public Optional<NodeHttp> servers(String name) {
             Node node;
             synchronized (this) {
-                node = nodes.get(region);
+                node = nodes.get(name);
             }
             return node == null ? Optional.empty() : node.servers();
         }

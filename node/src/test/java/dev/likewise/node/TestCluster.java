@@ -76,7 +76,7 @@ public final class TestCluster implements AutoCloseable {
 
     private Node taken(NodeConfig config, Node node) {
         nodes.put(config.region(), node);
-        regions.add(config.region(), node);
+        regions.add(config, node);
         if (config.found()) {
             // One of the first looks first whether a peer has anything.
             Awaitility.await().atMost(LIMIT).until(() -> node.view().notReady().isEmpty());

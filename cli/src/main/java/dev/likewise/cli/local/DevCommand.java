@@ -15,8 +15,10 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.api.Faults.LinkFault;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "dev",
         description = {
-            "Runs several regions in one process, one node each, with real sockets and disks, until Ctrl-C.",
+            "Runs several regions in one process, with real sockets and disks, until Ctrl-C.",
             "Prints their addresses, three commands to try, and 'ready' when all take requests.",
             "The first region's HTTP address has a page that shows all of them."
         },
@@ -39,11 +41,13 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  likewise dev",
+            "  likewise dev --nodes 2",
             "  likewise dev --regions us,eu --port 0 --quiet-start",
             "  likewise dev --wan --data ./dev-data"
         })
 public final class DevCommand extends BaseCommand {
     private static final int REGIONS_MAX = 16;
+    private static final int NODES_PER_REGION_MAX = 3;
 
     /** Half of the usual round trip between data centres on these continents. */
     private static final Map<String, Long> ONE_WAY_MILLIS = Map.of("eu us", 40L, "ap us", 75L, "ap eu", 110L);
@@ -63,7 +67,12 @@ public final class DevCommand extends BaseCommand {
             description = "The regions (default: us,eu,ap).")
     List<String> regions;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Nodes per region; only 1 for now.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Nodes per region, 1 to " + NODES_PER_REGION_MAX
+                    + " (default: 1). With more nodes than before," + " the regions in --data grow.")
     int nodesPerRegion;
 
     @Option(
@@ -92,7 +101,7 @@ public final class DevCommand extends BaseCommand {
             description = "Allow a --bind other than loopback, although clients are not authenticated.")
     boolean insecure;
 
-    @Option(names = "--wan", description = "Delay the links as between real regions.")
+    @Option(names = "--wan", description = "Delay the links between regions as between continents.")
     boolean wideArea;
 
     @Option(names = "--quiet-start", description = "Send no made-up likes to the posts named dev-….")
@@ -105,11 +114,13 @@ public final class DevCommand extends BaseCommand {
     @Override
     protected int run(Output output) {
         check();
+        warnOfNodesLeftOut(output);
         try (Logs logs = Logs.inBackground(output.isVerbose());
                 LocalCluster cluster = new LocalCluster(data)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
-            cluster.start(regions, bind, insecure, Ports.of(port, regions.size()), shell.time());
+            Ports ports = Ports.of(port, regions.size() * nodesPerRegion);
+            cluster.start(regions, nodesPerRegion, bind, insecure, ports, shell.time());
             if (wideArea) {
                 addWideAreaDelays(cluster.nodes());
             }
@@ -123,7 +134,11 @@ public final class DevCommand extends BaseCommand {
             if (trickle != null) {
                 shell.stop().onStop(trickle::close);
             }
-            announce(nodes, output);
+            announce(
+                    nodes.stream()
+                            .sorted(Comparator.comparingInt(node -> regions.indexOf(node.region())))
+                            .toList(),
+                    output);
             shell.stop().await();
         }
     }
@@ -142,13 +157,18 @@ public final class DevCommand extends BaseCommand {
     }
 
     /** Three commands to try: like a post, cut off the last region for 30 seconds, and watch it catch up. */
-    private static List<String> linesToCopy(List<LocalNode> nodes) {
+    private List<String> linesToCopy(List<LocalNode> nodes) {
         String program = Shell.program();
-        LocalNode last = nodes.get(nodes.size() - 1);
-        // Cut all its links, because a third node would relay the records.
-        String cut = nodes.stream()
-                .filter(node -> !node.equals(last))
-                .map(node -> program + " link " + node.region() + " --cut --for 30s --admin " + last.admin())
+        String last = regions.get(regions.size() - 1);
+        String admins = nodes.stream()
+                .filter(node -> node.region().equals(last))
+                .map(node -> " --admin " + node.admin())
+                .collect(Collectors.joining());
+        // Cut the links to all other regions, because a third region would relay the records.
+        // If there is only one region, cut its nodes off from each other.
+        String cut = regions.stream()
+                .filter(region -> !region.equals(last) || (regions.size() == 1 && nodesPerRegion > 1))
+                .map(region -> program + " link " + region + " --cut --for 30s" + admins)
                 .collect(Collectors.joining(" && "));
         String urls = nodes.stream().map(node -> " --url " + node.http()).collect(Collectors.joining());
         return List.of(
@@ -186,19 +206,38 @@ public final class DevCommand extends BaseCommand {
                                 + " '-', with commas between)");
             }
         }
-        if (nodesPerRegion != 1) {
-            throw Failure.usage("--nodes: " + nodesPerRegion + " (expected: 1, this version has one node a region)");
+        if (nodesPerRegion < 1 || nodesPerRegion > NODES_PER_REGION_MAX) {
+            throw Failure.usage("--nodes: " + nodesPerRegion + " (expected: 1 to " + NODES_PER_REGION_MAX + ")");
+        }
+        // Link faults and the console take the name of a region or of a node in the same place.
+        for (String region : regions) {
+            for (int number = 1; number <= nodesPerRegion; number++) {
+                String node = LocalCluster.nodeName(region, number);
+                if (regions.contains(node)) {
+                    throw Failure.usage(
+                            "--regions: '" + node + "' is a node of " + region + " (expected: another name)");
+                }
+            }
+        }
+    }
+
+    private void warnOfNodesLeftOut(Output output) {
+        for (String region : regions) {
+            if (data != null && Files.exists(data.resolve(LocalCluster.directoryName(region, nodesPerRegion + 1)))) {
+                output.warning(data + " also holds " + LocalCluster.nodeName(region, nodesPerRegion + 1)
+                        + ", and counts wait for that node: raise --nodes, or retire it and delete its directory");
+            }
         }
     }
 
     private static void addWideAreaDelays(List<LocalNode> nodes) {
         for (LocalNode from : nodes) {
             for (LocalNode to : nodes) {
-                if (!from.equals(to)) {
+                if (!from.region().equals(to.region())) {
                     from.node()
                             .faults()
                             .orElseThrow()
-                            .putLinkFault(to.region(), delay(oneWayMillis(from.region(), to.region())));
+                            .putLinkFault(to.name(), delay(oneWayMillis(from.region(), to.region())));
                 }
             }
         }

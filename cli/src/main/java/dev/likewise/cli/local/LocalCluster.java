@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One node for each region, all in this process, with real sockets and disks. Any thread may close it. */
+/** The nodes of several regions, all in this process, with real sockets and disks. Any thread may close it. */
 final class LocalCluster implements AutoCloseable {
     private static final Duration MEETING_TIME = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -36,21 +36,25 @@ final class LocalCluster implements AutoCloseable {
     /**
      * Starts the nodes, each with the earlier ones as peers. Waits until all are ready and connected.
      *
+     * <p>The first nodes of all regions start first. So they keep their ports when the regions grow.
+     *
      * @param bind the host for clients; admin and gossip ports always use loopback
      * @throws Failure if a node cannot start; {@link #close} then stops the others
      */
-    void start(List<String> regions, String bind, boolean insecure, Ports ports, Time time) {
-        for (int k = 0; k < regions.size(); k++) {
-            start(config(regions.get(k), bind, insecure, ports, k));
+    void start(List<String> regions, int nodesPerRegion, String bind, boolean insecure, Ports ports, Time time) {
+        for (int number = 1; number <= nodesPerRegion; number++) {
+            for (String region : regions) {
+                start(config(region, number, bind, insecure, ports));
+            }
+            nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
         }
-        nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
         awaitMeeting(time);
     }
 
     private synchronized void start(NodeConfig config) {
         if (!closed) {
             Node node = startOrSayWhy(config, nodes.isEmpty() ? Optional.of(regions) : Optional.empty());
-            regions.add(config.region(), node);
+            regions.add(config, node);
             nodes.add(new LocalNode(
                     config.region(),
                     config.name(),
@@ -77,12 +81,24 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private synchronized NodeConfig config(String region, String bind, boolean insecure, Ports ports, int k) {
+    /** @param number of the node in its region, from 1 */
+    static String nodeName(String region, int number) {
+        return region + "-" + number;
+    }
+
+    /** {@code us}, {@code us.2} and so on. The name of a region has no dot, so two nodes never share a directory. */
+    static String directoryName(String region, int number) {
+        return number == 1 ? region : region + "." + number;
+    }
+
+    private synchronized NodeConfig config(String region, int number, String bind, boolean insecure, Ports ports) {
+        int k = nodes.size();
+        String data = directoryName(region, number);
         String[] peers = nodes.stream().map(LocalNode::gossip).toArray(String[]::new);
         try {
             NodeConfig config = NodeConfig.of(
-                            "dev", region, region + "-1", directory().resolve(region))
-                    .with("found", "true")
+                            "dev", region, nodeName(region, number), directory().resolve(data))
+                    .with("found", "" + (number == 1))
                     .with("chaos", "true")
                     .with("insecure", "" + insecure)
                     // A page under development is served from another port.
@@ -90,7 +106,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("http", bind + ":" + ports.http(k))
                     .with("admin", "127.0.0.1:" + ports.admin(k))
                     .with("gossip", "127.0.0.1:" + ports.gossip(k))
-                    .with("backup-dir", directory().resolve(region + ".backups").toString())
+                    .with("backup-dir", directory().resolve(data + ".backups").toString())
                     .with("peer", peers);
             return small(config);
         } catch (IllegalArgumentException e) {
@@ -140,7 +156,7 @@ final class LocalCluster implements AutoCloseable {
                         >= all.size() - 1);
     }
 
-    /** In the order of their regions. */
+    /** In the order of their ports. */
     synchronized List<LocalNode> nodes() {
         return List.copyOf(nodes);
     }

@@ -133,11 +133,69 @@ class DevCommandTest {
     }
 
     @Test
+    void aRegionGrowsToTwoNodesInItsDirectory(@TempDir Path data) throws Exception {
+        String command = "dev --port 0 --regions us --quiet-start --json --data " + data;
+        try (RunningCommand dev = new RunningCommand(command.split(" "))) {
+            run("like p1 --user u1 --url " + url(dev));
+        }
+        try (RunningCommand grown = new RunningCommand((command + " --nodes 2").split(" "))) {
+            JsonObject second = grown.json().list("nodes").get(1);
+
+            assertThat(grown.err()).isEmpty();
+            assertThat(run("count p1 -q --url " + second.text("http")).out()).isEqualTo("1\n");
+            assertThat(get(url(grown) + "/_dev/us-2/v1/ping").headers().allValues("Likewise-Node"))
+                    .containsExactly("us-2");
+
+            CommandRun events = run("events --url " + url(grown));
+            assertThat(events.err()).contains("for the whole region also read us-2");
+            assertThat(run("events --after " + events.json().text("cursor") + " --url " + second.text("http"))
+                            .err())
+                    .contains("ask us-1 at " + url(grown));
+            assertThat(run("retire " + events.json().text("replica") + " --dry-run --admin " + second.text("admin"))
+                            .out())
+                    .contains("Region us then has one node");
+        }
+        try (RunningCommand shrunk = new RunningCommand(command.split(" "))) {
+            assertThat(shrunk.err()).contains("also holds us-2");
+        }
+    }
+
+    @Test
+    void delaysAndTheCutToCopyAreBetweenRegionsOnly() throws Exception {
+        try (RunningCommand dev =
+                new RunningCommand("dev --port 0 --regions us,eu --nodes 2 --wan --quiet-start".split(" "))) {
+            List<String> lines = dev.out().lines().toList();
+            List<String[]> rows =
+                    lines.subList(1, 5).stream().map(line -> line.split(" +")).toList();
+            assertThat(rows).extracting(row -> row[1]).containsExactly("us-1", "us-2", "eu-1", "eu-2");
+            assertThat(get(rows.get(0)[3] + "/v1/admin/links").body())
+                    .contains("eu/eu-1", "eu/eu-2", "\"delay_ms\":40")
+                    .doesNotContain("us/");
+            assertThat(get(rows.get(0)[3] + "/metrics")
+                            .body()
+                            .lines()
+                            .filter(line -> line.startsWith("likewise_link_up{")))
+                    .hasSize(3)
+                    .doesNotHaveDuplicates();
+
+            assertThat(run(lines.get(lines.size() - 3)).exitCode()).isEqualTo(ExitCode.OK);
+
+            for (String[] eu : rows.subList(2, 4)) {
+                assertThat(get(eu[3] + "/v1/admin/links").body())
+                        .contains("us/us-1", "us/us-2")
+                        .doesNotContain("eu/", "open");
+            }
+        }
+    }
+
+    @Test
     void wrongUseIsNamed() {
         assertThat(run("dev --port 80").err()).startsWith("likewise: --port: 80 (expected: 1001 to ");
         assertThat(run("dev --regions us,us").err())
                 .isEqualTo("likewise: --regions: us,us (expected: 1 to 16 different regions)\n");
-        assertThat(run("dev --nodes 2").exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("dev --nodes 4").err()).isEqualTo("likewise: --nodes: 4 (expected: 1 to 3)\n");
+        assertThat(run("dev --nodes 0").exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("dev --nodes 2 --regions us,us-2").err()).contains("'us-2' is a node of us");
         CommandRun region = run("dev --port 0 --regions US");
         assertThat(region.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(region.err())

@@ -22,7 +22,7 @@ class OperatorCommandsTest {
     @Test
     void theyReadWhatRealNodesSay() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
 
@@ -58,7 +58,7 @@ class OperatorCommandsTest {
     @Test
     void explainSaysWhichTapWinsAcrossACutAndThatAllAgreeAfterIt() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             LocalNode eu = cluster.nodes().get(1);
             String[] explain = {"explain", "p1", "u1", "--url", us.http(), "--url", eu.http()};

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Json;
@@ -9,14 +10,17 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code /_dev/{region}/…}: serves both ports of every node of this process under one port, because the console may
- * reach only its own origin. Admin paths go to the node's admin port, all others to its public port.
+ * {@code /_dev/{node}/…}: serves both ports of every node of this process under one port, because the console may
+ * reach only its own origin. Admin paths go to the node's admin port, all others to its public port. The name of a
+ * region means the region's first node.
  */
 final class RegionsMount implements Mount {
     static final String ROOT = "/_dev";
@@ -47,17 +51,21 @@ final class RegionsMount implements Mount {
         return isAdmin(rest) ? admin(servers, rest, client) : new Place(servers.publicPort(), rest);
     }
 
-    private NodeHttp servers(String region) {
-        if (!neighbours.regions().contains(region)) {
+    private NodeHttp servers(String name) {
+        Map<String, List<String>> regions = neighbours.regions();
+        List<String> nodes = regions.values().stream().flatMap(List::stream).toList();
+        String node = regions.containsKey(name) ? regions.get(name).get(0) : name;
+        if (!nodes.contains(node)) {
             throw new ProblemException(
                     ProblemType.NOT_FOUND,
-                    "no such region here (expected: " + String.join(", ", neighbours.regions()) + ")");
+                    "no such region or node here (expected: " + String.join(", ", regions.keySet()) + ", "
+                            + String.join(", ", nodes) + ")");
         }
         return neighbours
-                .servers(region)
-                .orElseThrow(() -> new ProblemException(
-                                ProblemType.NOT_READABLE, "the node of region " + region + " is not running")
-                        .retryAfter(RETRY_SECONDS));
+                .servers(node)
+                .orElseThrow(
+                        () -> new ProblemException(ProblemType.NOT_READABLE, "the node " + node + " is not running")
+                                .retryAfter(RETRY_SECONDS));
     }
 
     private static boolean isAdmin(String path) {
@@ -77,19 +85,26 @@ final class RegionsMount implements Mount {
     void list(Request request, Responder responder) {
         responder.respond(Response.of(HttpResponseStatus.OK, HEADERS, Json.object(json -> {
             json.writeArrayFieldStart("regions");
-            for (String region : neighbours.regions()) {
-                Optional<NodeHttp> servers = neighbours.servers(region);
-                json.writeStartObject();
-                json.writeStringField("region", region);
-                json.writeBooleanField("running", servers.isPresent());
-                json.writeStringField(
-                        "http", servers.map(each -> url(each.httpAddress())).orElse(null));
-                json.writeStringField(
-                        "admin", servers.map(each -> url(each.adminAddress())).orElse(null));
-                json.writeEndObject();
+            for (Map.Entry<String, List<String>> region : neighbours.regions().entrySet()) {
+                for (String node : region.getValue()) {
+                    write(json, region.getKey(), node);
+                }
             }
             json.writeEndArray();
         })));
+    }
+
+    private void write(JsonGenerator json, String region, String node) throws IOException {
+        Optional<NodeHttp> servers = neighbours.servers(node);
+        json.writeStartObject();
+        json.writeStringField("region", region);
+        json.writeStringField("node", node);
+        json.writeBooleanField("running", servers.isPresent());
+        json.writeStringField(
+                "http", servers.map(each -> url(each.httpAddress())).orElse(null));
+        json.writeStringField(
+                "admin", servers.map(each -> url(each.adminAddress())).orElse(null));
+        json.writeEndObject();
     }
 
     private static String url(InetSocketAddress address) {

@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -24,12 +25,12 @@ class ConsoleTest {
 
     private static final Neighbours NOBODY = new Neighbours() {
         @Override
-        public List<String> regions() {
-            return List.of();
+        public Map<String, List<String>> regions() {
+            return Map.of();
         }
 
         @Override
-        public Optional<NodeHttp> servers(String region) {
+        public Optional<NodeHttp> servers(String node) {
             return Optional.empty();
         }
     };

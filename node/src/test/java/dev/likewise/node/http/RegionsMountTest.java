@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.ProblemType;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.http.HttpResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +27,15 @@ class RegionsMountTest {
         private final Map<String, NodeHttp> running = new ConcurrentHashMap<>();
 
         @Override
-        public List<String> regions() {
-            return List.of("us", "eu", "ap");
+        public Map<String, List<String>> regions() {
+            Map<String, List<String>> regions = new LinkedHashMap<>();
+            List.of("us", "eu", "ap").forEach(region -> regions.put(region, List.of(region + "-1")));
+            return regions;
         }
 
         @Override
-        public Optional<NodeHttp> servers(String region) {
-            return Optional.ofNullable(running.get(region));
+        public Optional<NodeHttp> servers(String node) {
+            return Optional.ofNullable(running.get(node));
         }
     }
 
@@ -41,8 +44,8 @@ class RegionsMountTest {
     private final RunningNode eu = TestNodes.withSmallBodies();
 
     RegionsMountTest() {
-        nodes.running.put("us", us.http);
-        nodes.running.put("eu", eu.http);
+        nodes.running.put("us-1", us.http);
+        nodes.running.put("eu-1", eu.http);
     }
 
     @AfterEach
@@ -138,7 +141,7 @@ class RegionsMountTest {
     @Test
     void thatNodeAsksWhoItIs() {
         try (RunningNode careful = TestNodes.withTokens()) {
-            nodes.running.put("ap", careful.http);
+            nodes.running.put("ap-1", careful.http);
             assertThat(us.get("/_dev/ap/v1/me/liked?posts=p1", "X-User-Id", "u1")
                             .statusCode())
                     .isEqualTo(401);
@@ -164,19 +167,22 @@ class RegionsMountTest {
 
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.headers().firstValue("Retry-After")).hasValue("1");
-        assertThat(answer.body()).contains("the node of region ap is not running");
+        assertThat(answer.body()).contains("the node ap-1 is not running");
     }
 
     @Test
     void whichNodesThereAreIsSaid() {
         assertThat(us.get("/_dev").body())
-                .isEqualTo("{\"regions\":[{\"region\":\"us\",\"running\":true,\"http\":\"http://127.0.0.1:"
+                .isEqualTo("{\"regions\":[{\"region\":\"us\",\"node\":\"us-1\","
+                        + "\"running\":true,\"http\":\"http://127.0.0.1:"
                         + us.http.httpAddress().getPort() + "\",\"admin\":\"http://127.0.0.1:"
                         + us.http.adminAddress().getPort()
-                        + "\"},{\"region\":\"eu\",\"running\":true,\"http\":\"http://127.0.0.1:"
+                        + "\"},{\"region\":\"eu\",\"node\":\"eu-1\","
+                        + "\"running\":true,\"http\":\"http://127.0.0.1:"
                         + eu.http.httpAddress().getPort() + "\",\"admin\":\"http://127.0.0.1:"
                         + eu.http.adminAddress().getPort()
-                        + "\"},{\"region\":\"ap\",\"running\":false,\"http\":null,\"admin\":null}]}");
+                        + "\"},{\"region\":\"ap\",\"node\":\"ap-1\","
+                        + "\"running\":false,\"http\":null,\"admin\":null}]}");
     }
 
     @ParameterizedTest

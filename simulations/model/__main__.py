@@ -1,0 +1,84 @@
+"""An executable model of regions with several nodes. See README.md."""
+
+import argparse
+import sys
+from collections import Counter
+
+from rules import CONDITIONS, RULES, LawBroken, switched_off
+from scenarios import SCENARIOS, Scenario
+from schedule import Schedule
+
+
+def play(seed, tell=False):
+    """`seed` is a number, or the name of a scenario."""
+    return (Scenario(seed, tell) if seed in SCENARIOS else Schedule(int(seed), tell)).run()
+
+
+def run(options):
+    seen, failed = Counter(), 0
+    for seed in range(options.first, options.first + options.seeds):
+        try:
+            seen += play(seed)
+        except LawBroken as broken:
+            failed += 1
+            print(f"seed {seed}:", *broken.args)
+    print(", ".join(f"{number} {event}" for event, number in sorted(seen.items())))
+    print(f"{failed} of {options.seeds} schedules broke a law")
+    return not failed
+
+
+def broken_law(seed, off):
+    """The law that a schedule breaks without the rules in `off`, or None."""
+    switched_off.update(off)
+    try:
+        play(seed)
+        return None
+    except LawBroken as broken:
+        return broken.args[0]
+    finally:
+        switched_off.clear()
+
+
+def is_noticed(name, seeds):
+    for seed in seeds:
+        law = broken_law(seed, [name])
+        if law and not broken_law(seed, []):
+            print(f"{name:20} story {seed}: {law}", flush=True)
+            return True
+    print(f"{name:20} NOT NOTICED", flush=True)
+    return False
+
+
+def mutate(options):
+    names = options.off or [*RULES, *CONDITIONS]
+    return all([is_noticed(name, [name] if name in SCENARIOS else range(options.seeds)) for name in names])
+
+
+def story(options):
+    switched_off.update(options.off)
+    try:
+        play(options.seed, tell=True)
+        return True
+    except LawBroken as broken:
+        print("BROKEN:", *broken.args)
+        return False
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="python3 simulations/model", description=__doc__)
+    commands = parser.add_subparsers(required=True, dest="command")
+    running = commands.add_parser("run", help="plays schedules; all laws must hold")
+    running.add_argument("seeds", type=int)
+    running.add_argument("--first", type=int, default=0, help="the first seed")
+    mutating = commands.add_parser("mutate", help="switches off one rule or condition at a time; a law must break")
+    mutating.add_argument("--seeds", type=int, default=1000, help="how many schedules to try for each")
+    telling = commands.add_parser("story", help="prints one schedule, step by step")
+    telling.add_argument("seed", help="a number, or the name of a scenario")
+    for command in (mutating, telling):
+        command.add_argument("--off", nargs="+", default=[], choices=[*RULES, *CONDITIONS], metavar="RULE")
+    options = parser.parse_args()
+    return {"run": run, "mutate": mutate, "story": story}[options.command](options)
+
+
+if __name__ == "__main__":
+    sys.exit(0 if main() else 1)

@@ -5,6 +5,8 @@ import dev.likewise.node.http.server.RouteSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Serves the console: a page and its static files. The files hold no data. The page reads everything from the API of
@@ -57,6 +59,9 @@ enum Console {
             "wires.js",
             "words.js");
 
+    /** All nodes of a process share the routes, because compressing the files is slow. */
+    private static final Map<Console, List<RouteSpec>> ROUTES = new ConcurrentHashMap<>();
+
     private final String mode;
 
     Console(String mode) {
@@ -65,13 +70,17 @@ enum Console {
 
     /** The page under {@code /}, and its files under {@code /console/}. */
     List<RouteSpec> routes() {
+        return ROUTES.computeIfAbsent(this, Console::load);
+    }
+
+    private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
         routes.add(route("/", Media.HTML, page(mode)));
         routes.add(route("/console/runbooks", Media.HTML, page("runbooks")));
         routes.add(route("/console/" + RUNBOOKS, Media.TEXT, StaticResource.inJar(RUNBOOKS)));
         FILES.forEach(
                 file -> routes.add(route("/console/" + file, media(file), StaticResource.inJar("console/" + file))));
-        return routes;
+        return List.copyOf(routes);
     }
 
     private static byte[] page(String mode) {

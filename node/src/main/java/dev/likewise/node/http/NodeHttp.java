@@ -218,16 +218,16 @@ public final class NodeHttp implements AutoCloseable {
         List<RouteSpec> routes = new ArrayList<>(LikesApi.routes(likes, batchesMax));
         routes.addAll(live.routes());
         routes.add(EventsRoute.spec(events, log, likes));
-        routes.add(StaticResource.openApi());
-        routes.add(StaticResource.liveSchema());
-        routes.add(StaticResource.clientModule());
+        routes.add(StaticResource.OPEN_API);
+        routes.add(StaticResource.LIVE_SCHEMA);
+        routes.add(StaticResource.CLIENT_MODULE);
         return routes;
     }
 
     /** The admin port's table. */
     static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool) {
         List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, pool));
-        routes.add(StaticResource.openApi());
+        routes.add(StaticResource.OPEN_API);
         return routes;
     }
 

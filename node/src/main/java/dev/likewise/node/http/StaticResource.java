@@ -20,6 +20,16 @@ import java.util.zip.GZIPOutputStream;
 
 /** Serves content that never changes. The content is compressed once, and each form has a strong ETag. */
 final class StaticResource implements Route {
+    /** {@code GET /openapi.yaml}: both ports, {@code docs/openapi.yaml} in the sources. */
+    static final RouteSpec OPEN_API = publicFile("openapi.yaml", Media.YAML, Media.YAML.type());
+
+    /** {@code GET /live.schema.json}: the messages of sockets, {@code docs/live.schema.json} in the sources. */
+    static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
+
+    /** {@code GET /likewise.js}: likes and counts for pages, see {@code docs/clients.md} in the sources. */
+    static final RouteSpec CLIENT_MODULE =
+            publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
+
     private final Form plain;
     private final Form packed;
 
@@ -32,8 +42,9 @@ final class StaticResource implements Route {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Form(String tag, HeaderBlock unchanged, HeaderBlock headers, byte[] content) {
         static Form of(byte[] content, HeaderBlock always, String... more) {
-            HeaderBlock unchanged = always.and(EntityTag.HEADER, EntityTag.strong(content));
-            return new Form(EntityTag.strong(content), unchanged, unchanged.and(more), content);
+            String tag = EntityTag.strong(content);
+            HeaderBlock unchanged = always.and(EntityTag.HEADER, tag);
+            return new Form(tag, unchanged, unchanged.and(more), content);
         }
 
         Response answer(Request request) {
@@ -88,21 +99,6 @@ final class StaticResource implements Route {
             throw new UncheckedIOException("gzip failed in memory", e);
         }
         return packed.toByteArray();
-    }
-
-    /** {@code GET /openapi.yaml}: both ports, {@code docs/openapi.yaml} in the sources. */
-    static RouteSpec openApi() {
-        return publicFile("openapi.yaml", Media.YAML, Media.YAML.type());
-    }
-
-    /** {@code GET /live.schema.json}: the messages of sockets, {@code docs/live.schema.json} in the sources. */
-    static RouteSpec liveSchema() {
-        return publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
-    }
-
-    /** {@code GET /likewise.js}: likes and counts for pages, see {@code docs/clients.md} in the sources. */
-    static RouteSpec clientModule() {
-        return publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
     }
 
     private static RouteSpec publicFile(String name, Media media, String contentType) {

@@ -71,6 +71,11 @@ class BackupTest {
         }
     }
 
+    /** This node will stop during a cut. It does not wait for acknowledgements then, because none can come. */
+    private static Node foundForACut(TestCluster cluster, String region) {
+        return cluster.start(cluster.config(region).with("found", "true").with("stop-ship-timeout", "100ms"));
+    }
+
     private static void cut(TestCluster cluster, String region, String... peers) {
         for (String peer : peers) {
             cluster.get(region).faults().orElseThrow().putLinkFault(peer, CUT);
@@ -82,7 +87,7 @@ class BackupTest {
     void whatOnlyTheBackupHadIsTakenAgainAndNothingThatAnyRegionHasIsLost() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             Node us = cluster.found("us");
-            Node eu = cluster.found("eu");
+            Node eu = foundForACut(cluster, "eu");
             Node ap = cluster.found("ap");
             likes(eu, 0, 200);
             likes(us, 200, 250);
@@ -206,8 +211,8 @@ class BackupTest {
     /** Users 0 to 139 are in the backup of us, 0 to 99 and 120 to 179 in that of eu. */
     private void backUpDuringACutAndLoseAll() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node us = cluster.found("us");
-            Node eu = cluster.found("eu");
+            Node us = foundForACut(cluster, "us");
+            Node eu = foundForACut(cluster, "eu");
             likes(us, 0, 100);
             cluster.awaitConverged();
             cut(cluster, "eu", "us");

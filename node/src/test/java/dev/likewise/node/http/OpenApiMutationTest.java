@@ -29,7 +29,7 @@ class OpenApiMutationTest {
 
     @Test
     void aDocumentThatSaysLessIsFoundOut() {
-        List<Alteration> unnoticed = Alteration.less(document).stream()
+        List<Alteration> unnoticed = Alteration.less(document).parallelStream()
                 .filter(less -> {
                     AnswerRules answers = new AnswerRules(less.document());
                     RequestRules requests = new RequestRules(less.document());
@@ -44,7 +44,7 @@ class OpenApiMutationTest {
 
     @Test
     void aDocumentThatSaysMoreIsFoundOut() {
-        List<Alteration> unnoticed = Alteration.more(document).stream()
+        List<Alteration> unnoticed = Alteration.more(document).parallelStream()
                 .filter(more -> {
                     Coverage coverage = new Coverage(more.document());
                     exchanges.forEach(coverage::note);

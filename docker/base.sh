@@ -6,7 +6,7 @@ set -euo pipefail
 tag=${1:?usage: docker/base.sh TAG}
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+trap 'rm -rf --one-file-system "$scratch"' EXIT
 
 jdk=
 for candidate in ${JAVA_25_HOME:+"$JAVA_25_HOME"} /usr/lib/jvm/*25*; do

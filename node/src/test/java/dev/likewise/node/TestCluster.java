@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 
-/** Some nodes in this process, one a region, on free ports and real disks. */
+/** Some nodes in this process, on free ports and real disks. */
 public final class TestCluster implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int POSTS = 5;
@@ -37,7 +37,17 @@ public final class TestCluster implements AutoCloseable {
 
     /** The settings of a region's node: free ports, quick links, all nodes that run as peers, backups beside the data. */
     public NodeConfig config(String region) {
-        NodeConfig config = NodeConfig.of("test", region, region + "-1", dir.resolve(region))
+        return config(region, region + "-1");
+    }
+
+    /** The first node of a region is known by the region here, further ones by their names. */
+    private static String key(String region, String name) {
+        return name.equals(region + "-1") ? region : name;
+    }
+
+    /** As {@link #config(String)}, for any node of a region. */
+    public NodeConfig config(String region, String name) {
+        NodeConfig config = NodeConfig.of("test", region, name, dir.resolve(key(region, name)))
                 .with("http", "127.0.0.1:0")
                 .with("admin", "127.0.0.1:0")
                 .with("gossip", "127.0.0.1:0")
@@ -75,7 +85,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Node taken(NodeConfig config, Node node) {
-        nodes.put(config.region(), node);
+        nodes.put(key(config.region(), config.settings().node().name()), node);
         regions.add(config, node);
         if (config.found()) {
             // One of the first looks first whether a peer has anything.

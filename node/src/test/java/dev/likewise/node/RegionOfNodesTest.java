@@ -1,0 +1,313 @@
+package dev.likewise.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.region.Homes;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real nodes of one region, as clients see them that send no session and reach any node. */
+@Timeout(120)
+class RegionOfNodesTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String LIKES = "/v1/posts/p/likes";
+    private static final String KEY = "Idempotency-Key";
+    private static final String IN_REGION = "\"durability\":\"region\"";
+    private static final String ON_NODE = "\"durability\":\"node\"";
+    private static final String LIKED = "\"liked\":true";
+    private static final String NOT_LIKED = "\"liked\":false";
+
+    @TempDir
+    Path dir;
+
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final List<Node> nodes = new ArrayList<>();
+    private TestCluster cluster;
+    private Node a;
+    private Node b;
+
+    /** The timeouts are long unless a test sets them, so that a slow machine causes no failover. */
+    private void start(int count, String... settings) {
+        cluster = new TestCluster(dir);
+        for (int i = 1; i <= count; i++) {
+            NodeConfig config = cluster.config("eu", "eu-" + i)
+                    .with("found", "true")
+                    .with("link-timeout", "60s")
+                    .with("acks-timeout", "30s")
+                    .with("forward-timeout", "30s")
+                    .with("stop-ship-timeout", "100ms");
+            for (int s = 0; s < settings.length; s += 2) {
+                config = config.with(settings[s], settings[s + 1]);
+            }
+            nodes.add(cluster.start(config));
+        }
+        a = nodes.get(0);
+        b = nodes.get(1);
+        awaitHomes();
+    }
+
+    /** Waits until each node sends each user to the same home. */
+    private void awaitHomes() {
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(150))
+                .during(Duration.ofMillis(150))
+                .until(() -> nodes.stream()
+                        .allMatch(node -> node.view().region().siblings().stream()
+                                        .filter(sibling -> sibling.serving() && sibling.inSync())
+                                        .count()
+                                == nodes.size() - 1));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private String userOf(Node home) {
+        Homes homes = new Homes(nodes.stream().map(node -> node.view().self()).toList());
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "user" + i)
+                .filter(user -> homes.of(user, List.of())
+                        .orElseThrow()
+                        .equals(home.view().self()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(
+            Node node, String method, String path, String user, String body, String... headers) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .header("X-User-Id", user);
+        return client.sendAsync(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpResponse<String> call(Node node, String method, String user, String... headers) {
+        return send(node, method, LIKES, user, "", headers).join();
+    }
+
+    private double metric(Node node, String series) {
+        URI uri = URI.create("http://127.0.0.1:" + node.adminAddress().getPort() + "/metrics");
+        return client.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void disturb(Node from, Node to, boolean cut, long delayMillis) {
+        from.faults()
+                .orElseThrow()
+                .putLinkFault(
+                        to.view().self().node(), new LinkFault(LinkFault.Direction.OUT, cut, delayMillis, 0, 0, 0, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void doubleTapsCountOnceAndEachNodeShowsEachAnswerAtOnce(int count) {
+        start(count);
+        List<CompletableFuture<HttpResponse<String>>> taps = IntStream.range(0, 80)
+                .mapToObj(i -> send(nodes.get(i % 2), "POST", LIKES, "u" + i / 2, ""))
+                .toList();
+        assertThat(taps.stream().map(CompletableFuture::join))
+                .allSatisfy(answer -> assertThat(answer.body()).contains(IN_REGION))
+                .filteredOn(answer -> answer.statusCode() == 201)
+                .hasSize(40);
+
+        for (int i = 0; i < 40; i++) {
+            call(nodes.get(i % count), "DELETE", "u" + i);
+            for (Node node : nodes) {
+                assertThat(TestCluster.count(node, "p")).isEqualTo(39 - i);
+                assertThat(call(node, "GET", "u" + i).body()).contains(NOT_LIKED, "\"count\":" + (39 - i) + ",");
+            }
+        }
+        assertThat(nodes)
+                .allSatisfy(node ->
+                        assertThat(metric(node, "likewise_corrections_total")).isZero());
+    }
+
+    @Test
+    void aRetryGetsItsFirstAnswerAtAnyNodeAlsoWhenTheHomeIsGone() {
+        start(2);
+        String user = userOf(a);
+        String[] strict = {KEY, "strict", "Prefer", "handling=strict"};
+        assertThat(call(b, "DELETE", user, strict).statusCode()).isEqualTo(409);
+        String first = call(a, "POST", user, KEY, "k").body();
+        assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(first).contains(IN_REGION);
+        assertThat(call(b, "DELETE", user, KEY, "k").body())
+                .isEqualTo(call(a, "DELETE", user, KEY, "k").body())
+                .contains("idempotency-key-reused");
+        call(a, "DELETE", user);
+        String replay = first.replace("}", ",\"current\":false}");
+        assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(replay);
+
+        a.close();
+        await().atMost(LIMIT).until(() -> b.view().region().siblings().isEmpty());
+
+        assertThat(call(b, "POST", user, KEY, "k").body()).isEqualTo(replay.replace(IN_REGION, ON_NODE));
+        assertThat(call(b, "GET", user).body()).contains(NOT_LIKED);
+        call(b, "POST", user);
+        assertThat(call(b, "DELETE", user, strict).statusCode()).isEqualTo(409);
+        assertThat(call(b, "GET", user).body()).contains(LIKED);
+    }
+
+    @Test
+    void allReadsOfAUserAreAnsweredByTheHome() {
+        start(2, "acks", "node");
+        String user = userOf(a);
+        // So b cannot apply the like, and only the home knows it.
+        b.faults().orElseThrow().putDiskFault(new Faults.DiskFault(0, true));
+        assertThat(call(b, "POST", user).body()).contains(ON_NODE);
+
+        for (String path : List.of(
+                LIKES,
+                "/v1/posts/p/likers",
+                "/v1/likes?posts=p,a%20b",
+                "/v1/me/liked?posts=p",
+                "/v1/me/likes",
+                "/v1/me/likes/p",
+                "/v1/me/likes/other",
+                "/v1/me/likes?limit=0")) {
+            assertSame(node -> send(node, "GET", path, user, "").join());
+        }
+        assertSame(node -> call(node, "HEAD", user));
+        assertSame(node -> call(node, "GET", user, "Likewise-Session", "damaged"));
+        assertSame(node -> send(
+                        node,
+                        "POST",
+                        "/v1/likes:lookup",
+                        user,
+                        "{\"posts\":[\"p\"]}",
+                        "Content-Type",
+                        "application/json")
+                .join());
+        assertThat(metric(b, "likewise_forwards_total{outcome=\"answered\"}")).isEqualTo(12);
+
+        await().atMost(LIMIT).until(() -> b.view().notReady().isPresent());
+        assertThat(call(b, "POST", userOf(b)).statusCode())
+                .as("a node whose disk fails forwards its own users too")
+                .isEqualTo(201);
+        b.faults().orElseThrow().putDiskFault(Faults.DiskFault.NONE);
+    }
+
+    private void assertSame(Function<Node, HttpResponse<String>> read) {
+        assertThat(essence(read.apply(b))).isEqualTo(essence(read.apply(a)));
+    }
+
+    private static List<Object> essence(HttpResponse<String> response) {
+        Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
+        headers.keySet().removeAll(Set.of("date", "likewise-node", "content-length"));
+        return List.of(response.statusCode(), headers, response.body().replaceAll("\"as_of\":.*?]", ""));
+    }
+
+    @Test
+    void aUserHasOneLimitInTheRegion() {
+        start(2, "rate-user", "1", "rate-user-burst", "20");
+        String user = userOf(a);
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> call(a, "GET", user).statusCode() == 429);
+
+        assertThat(IntStream.range(0, 10).mapToObj(i -> call(b, "POST", user)))
+                .anyMatch(answer -> answer.statusCode() == 429
+                        && answer.headers().firstValue("Retry-After").isPresent());
+    }
+
+    @Test
+    void socketsAndBatchesShareKeysAndDurability() throws Exception {
+        start(2);
+        String user = userOf(a);
+        CompletableFuture<String> ack = new CompletableFuture<>();
+        WebSocket.Listener listener = new WebSocket.Listener() {
+            @Override
+            public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+                if (text.toString().contains("\"id\":\"k\"")) {
+                    ack.complete(text.toString());
+                }
+                socket.request(1);
+                return null;
+            }
+        };
+        WebSocket socket = client.newWebSocketBuilder()
+                .header("X-User-Id", user)
+                .buildAsync(URI.create("ws://127.0.0.1:" + b.httpAddress().getPort() + "/v1/live"), listener)
+                .get();
+        socket.sendText("{\"type\":\"like\",\"post\":\"p\",\"id\":\"k\"}", true);
+        assertThat(ack.get()).contains(IN_REGION, "@" + a.view().self());
+        socket.abort();
+        call(a, "DELETE", user);
+
+        String line = "{\"user\":\"USER\",\"post\":\"p\",\"action\":\"like\",\"key\":\"k\"}\n";
+        String batch = line.replace("USER", user) + line.replace("USER", "other");
+        assertThat(send(b, "POST", "/v1/likes:batch", user, batch, "Content-Type", "application/x-ndjson")
+                        .join()
+                        .body())
+                .contains("\"accepted\":2", IN_REGION);
+        assertThat(call(a, "GET", user).body()).contains(NOT_LIKED, "\"count\":1,");
+    }
+
+    @Test
+    void aTapThatReachesItsHomeLateDoesNotUndoTheNextTap() {
+        start(2, "forward-timeout", "150ms", "acks", "node");
+        String user = userOf(a);
+        disturb(b, a, false, 1_500);
+        assertThat(call(b, "POST", user).statusCode()).isEqualTo(201);
+        assertThat(metric(b, "likewise_forwards_total{outcome=\"timeout\"}")).isEqualTo(1);
+        call(a, "DELETE", user);
+
+        cluster.awaitConverged();
+        assertThat(call(a, "GET", user).body()).contains(NOT_LIKED, "\"count\":0,");
+    }
+
+    @Test
+    void whenTwoNodesTookATapBothKeepTheReceiptThatTheClientGot() {
+        start(2, "forward-timeout", "1s", "acks-timeout", "250ms");
+        String user = userOf(a);
+        disturb(a, b, true, 0);
+        String answer = call(b, "POST", user, KEY, "k").body();
+        assertThat(answer).contains(ON_NODE, "@" + b.view().self());
+        assertThat(metric(b, "likewise_taps_durable_total{durability=\"node\"}"))
+                .isEqualTo(1);
+
+        a.faults().orElseThrow().healLink(b.view().self().node());
+        cluster.awaitConverged();
+        awaitHomes();
+        assertThat(call(a, "POST", user, KEY, "k").body().replace(IN_REGION, ON_NODE))
+                .isEqualTo(answer);
+        a.close();
+        assertThat(call(b, "POST", user, KEY, "k").body().replace(IN_REGION, ON_NODE))
+                .isEqualTo(answer);
+        assertThat(TestCluster.count(b, "p")).isEqualTo(1);
+    }
+}

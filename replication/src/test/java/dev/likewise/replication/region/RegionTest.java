@@ -1,0 +1,331 @@
+package dev.likewise.replication.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.Forward;
+import dev.likewise.replication.proto.ForwardAnswer;
+import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.proto.Standing;
+import dev.likewise.replication.proto.TapAnswer;
+import dev.likewise.replication.replica.Fence;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.replica.PeerView;
+import dev.likewise.replication.replica.ShardView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** One node, whose siblings the test plays. Times are in milliseconds. */
+class RegionTest {
+    private static final ReplicaId A = ReplicaId.parse("eu/a/1");
+    private static final ReplicaId B = ReplicaId.parse("eu/b/1");
+    private static final ReplicaId C = ReplicaId.parse("eu/c/1");
+    private static final long START_MICROS = 1_800_000_000_000_000L;
+
+    private long end;
+    private long standings;
+    private final FakeHost host = new FakeHost(() -> List.of(view()));
+    private Region region = new Region(Region.Settings.STANDARD, A, 1, host);
+    private final Map<ReplicaId, List<Frame>> sent = new HashMap<>();
+
+    private static final class Errand implements Region.Errand {
+        final String user;
+        final List<Object> ends = new ArrayList<>();
+
+        Errand(String user) {
+            this.user = user;
+        }
+
+        @Override
+        public String user() {
+            return user;
+        }
+
+        @Override
+        public void describe(Forward.Builder forward) {}
+
+        @Override
+        public void answered(ForwardAnswer answer) {
+            ends.add("answered");
+        }
+
+        @Override
+        public void takeHere(Fence fence) {
+            ends.add(fence);
+        }
+    }
+
+    private static Now at(long millis) {
+        return new Now(START_MICROS + 1_000 * millis, millis);
+    }
+
+    private static HybridTimestamp time(long millis) {
+        return HybridTimestamp.ofMicros(at(millis).wallMicros());
+    }
+
+    private static VersionVector has(long seq) {
+        return seq == 0 ? VersionVector.EMPTY : VersionVector.EMPTY.with(A, new LogPosition(seq, 7 * seq));
+    }
+
+    private ShardView view() {
+        return new ShardView(0, has(end), VersionVector.EMPTY, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0);
+    }
+
+    private List<PeerView> upToDate() {
+        return List.of(new PeerView(has(end), VersionVector.EMPTY, HybridTimestamp.ZERO));
+    }
+
+    private void link(ReplicaId... peers) {
+        for (ReplicaId peer : peers) {
+            region.up(at(0), peer, sent.computeIfAbsent(peer, first -> new ArrayList<>())::add, upToDate());
+            says(peer, true, false);
+        }
+    }
+
+    private void says(ReplicaId peer, boolean serving, boolean youLag) {
+        Standing.Builder standing =
+                Standing.newBuilder().setNumber(++standings).setServing(serving).setYouLag(youLag);
+        region.received(at(0), peer, Frame.newBuilder().setStanding(standing).build());
+    }
+
+    private void tap(long millis, String user) {
+        end++;
+        Input.Tap tap = new Input.Tap(RegisterKey.like("p", user), true, HybridTimestamp.ZERO, 0);
+        region.durable(
+                at(millis),
+                new Outcome(
+                        Optional.empty(),
+                        List.of(),
+                        List.of(new Outcome.Reply(tap, null)),
+                        List.of(),
+                        Map.of(),
+                        false,
+                        Map.of(),
+                        view(),
+                        List.of(),
+                        Outcome.Tally.NONE,
+                        false));
+    }
+
+    private Frame last(ReplicaId peer) {
+        return sent.get(peer).get(sent.get(peer).size() - 1);
+    }
+
+    /** Forwards a request of a user who ranks the nodes so. */
+    private Errand forward(ReplicaId first, ReplicaId second) {
+        Homes all = new Homes(List.of(A, B, C));
+        Errand errand =
+                new Errand(users().filter(user -> all.of(user, List.of()).equals(Optional.of(first)))
+                        .filter(user -> all.of(user, List.of(first)).equals(Optional.of(second)))
+                        .findFirst()
+                        .orElseThrow());
+        region.forward(at(0), errand);
+        return errand;
+    }
+
+    private static Stream<String> users() {
+        return IntStream.range(0, 9_000).mapToObj(i -> "u" + i);
+    }
+
+    private void answers(ReplicaId peer, long id, boolean declines) {
+        ForwardAnswer.Builder answer = ForwardAnswer.newBuilder().setId(id);
+        region.received(
+                at(1),
+                peer,
+                Frame.newBuilder()
+                        .setForwardAnswer(declines ? answer : answer.setTap(TapAnswer.getDefaultInstance()))
+                        .build());
+    }
+
+    private void visit(long millis, long id) {
+        region.received(
+                at(millis),
+                B,
+                Frame.newBuilder()
+                        .setForward(Forward.newBuilder()
+                                .setId(id)
+                                .setUntil(time(150).packed()))
+                        .build());
+    }
+
+    @Test
+    void usersAreDividedEvenlyAndOnlyThoseOfAMissingNodeMove() {
+        Homes three = new Homes(List.of(A, B, C));
+        Homes two = new Homes(List.of(B, A));
+        assertThat(users().collect(Collectors.groupingBy(user -> three.of(user, List.of()), Collectors.counting()))
+                        .values())
+                .hasSize(3)
+                .allMatch(share -> share > 2_800);
+        assertThat(users()).allMatch(user -> two.of(user, List.of()).equals(three.of(user, List.of(C))));
+    }
+
+    @Test
+    void anAnswerWaitsForAllSiblingsInSync() {
+        link(B, C);
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, has(1));
+        assertThat(host.answers).isEmpty();
+        region.acknowledged(at(2), C, 0, has(1));
+        assertThat(host.answers).containsExactly("u region");
+    }
+
+    @Test
+    void aSlowThirdNodeDelaysAnAnswerOnlyALittle() {
+        link(B, C);
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, has(1));
+        region.tick(at(50));
+        assertThat(host.answers).containsExactly("u region");
+    }
+
+    @Test
+    void aSiblingThatHangsDelaysAnswersOnceAndIsAwaitedAgainWhenItHasCaughtUp() {
+        link(B);
+        tap(0, "u");
+        region.tick(at(249));
+        assertThat(host.answers).isEmpty();
+        region.tick(at(250));
+        tap(251, "v");
+        assertThat(host.answers).containsExactly("u node", "v node");
+        assertThat(host.homes.nodes()).containsExactly(A);
+        assertThat(last(B).getStanding().getYouLag()).isTrue();
+
+        region.acknowledged(at(300), B, 0, has(2));
+        tap(301, "w");
+        region.acknowledged(at(302), B, 0, has(3));
+        region.tick(at(303));
+        assertThat(host.answers).endsWith("w region");
+        assertThat(host.homes.nodes()).containsExactly(A, B);
+    }
+
+    @Test
+    void anotherChainOrAnotherRegionIsNoSecondDisk() {
+        ReplicaId far = ReplicaId.parse("eu-west/b/1");
+        link(B, far);
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, VersionVector.EMPTY.with(A, new LogPosition(1, 99)));
+        region.acknowledged(at(1), B, 0, has(5));
+        region.acknowledged(at(1), far, 0, has(1));
+        region.down(at(2), B);
+        assertThat(host.answers).containsExactly("u node");
+        assertThat(sent.get(far)).isEmpty();
+    }
+
+    @Test
+    void acksNodeDoesNotWait() {
+        region = new Region(new Region.Settings(Durability.NODE, 250, 150, 1_000), A, 1, host);
+        link(B);
+        tap(0, "u");
+        assertThat(host.answers).containsExactly("u node");
+    }
+
+    @Test
+    void onlyTheHomeThatWasAskedCanAnswerAndOnlyOnce() {
+        link(B, C);
+        Errand errand = forward(B, C);
+        answers(C, 1, false);
+        assertThat(errand.ends).isEmpty();
+        answers(B, 1, false);
+        answers(B, 1, false);
+        region.tick(at(200));
+        assertThat(errand.ends).containsExactly("answered");
+    }
+
+    @Test
+    void eachSilentHomeRaisesTheFenceByItsOwnClock() {
+        link(B, C);
+        region.reported(at(0), B, upToDate(), 40_000);
+        Errand errand = forward(B, C);
+        assertThat(last(B).getForward().getUntil()).isEqualTo(time(190).packed());
+        region.tick(at(150));
+        assertThat(last(C).getForward().getAfter()).isEqualTo(time(190).packed());
+        region.tick(at(300));
+        answers(B, 1, false);
+        assertThat(errand.ends).containsExactly(Fence.above(time(300)));
+
+        assertThat(host.homes.nodes()).containsExactly(A);
+        says(B, true, false);
+        assertThat(host.homes.nodes()).containsExactly(A, B);
+    }
+
+    @Test
+    void aHomeThatDeclinesCostsNoWaitAndNoFence() {
+        link(B);
+        Errand errand = forward(B, A);
+        answers(B, 1, true);
+        assertThat(errand.ends).containsExactly(Fence.NONE);
+    }
+
+    @Test
+    void aNodeThatLagsOrDoesNotServeIsNoHome() {
+        link(B);
+        says(B, true, true);
+        assertThat(host.homes.nodes()).containsExactly(B);
+        visit(0, 1);
+        assertThat(host.visits).isEmpty();
+        says(B, false, true);
+        assertThat(host.homes.nodes()).containsExactly(A);
+        says(B, true, false);
+        host.serving = false;
+        assertThat(forward(A, B).ends).isEmpty();
+        assertThat(last(B).hasForward()).isTrue();
+    }
+
+    @Test
+    void aSiblingOfTheVersionBeforeIsASecondDiskButNoHome() {
+        region.up(at(0), B, frame -> {}, upToDate());
+        tap(0, "u");
+        region.acknowledged(at(1), B, 0, has(1));
+        assertThat(host.answers).containsExactly("u region");
+        assertThat(forward(B, A).ends).containsExactly(Fence.NONE);
+    }
+
+    @Test
+    void aRequestThatComesTwiceOrTooLateIsNotServed() {
+        link(B);
+        visit(1, 1);
+        visit(2, 1);
+        visit(151, 2);
+        assertThat(host.visits).hasSize(1);
+        assertThat(last(B).getForwardAnswer())
+                .isEqualTo(ForwardAnswer.newBuilder().setId(2).build());
+    }
+
+    @Test
+    void anAnswerNeverGoesToALaterLink() {
+        link(B);
+        visit(1, 1);
+        region.down(at(2), B);
+        link(B);
+        host.visits.get(0).reply().accept(ForwardAnswer.newBuilder());
+        assertThat(sent.get(B)).noneMatch(Frame::hasForwardAnswer);
+    }
+
+    @Test
+    void requestsBeyondTheLimitAreTakenHereAndAStopEndsTheOthers() {
+        link(B);
+        Errand first = forward(B, A);
+        for (int i = 1; i < Region.FORWARDS_MAX; i++) {
+            region.forward(at(0), new Errand(first.user));
+        }
+        assertThat(forward(B, A).ends).containsExactly(Fence.NONE);
+        assertThat(host.counted).containsExactly(Region.Forwarded.FULL);
+        region.down(at(1), B);
+        region.stop(at(1));
+        assertThat(first.ends).containsExactly(Fence.above(time(150)));
+        assertThat(region.isWaiting()).isFalse();
+    }
+}

@@ -1,0 +1,135 @@
+package dev.likewise.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Member;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The fence of forwarded taps, and receipts in records. Times are in milliseconds. */
+class SiblingTapsTest {
+    private static final RegisterKey KEY = RegisterKey.like("p", "u");
+
+    private final TestReplica home = replica("eu/a/1");
+    private final TestReplica next = replica("eu/b/1");
+
+    private static TestReplica replica(String id) {
+        return new TestReplica(ReplicaId.parse(id), ReplicaSettings.STANDARD, new Rules());
+    }
+
+    private static HybridTimestamp time(long millis) {
+        return HybridTimestamp.ofMicros(Steps.at(millis).wallMicros());
+    }
+
+    private static Input.Tap keyedLike(Fence fence, boolean writes) {
+        return new Input.Tap(KEY, true, HybridTimestamp.ZERO, 0) {
+            @Override
+            public Fence fence() {
+                return fence;
+            }
+
+            @Override
+            public boolean writes() {
+                return writes;
+            }
+
+            @Override
+            public Optional<Receipt> receipt(TapResult result) {
+                TapOutcome outcome = new TapOutcome(
+                        TapOutcome.Kind.CHANGED, true, result.register().stamp(), 1_000_000);
+                return Optional.of(new Receipt("u", ReceiptKey.of("k"), -7, writes ? outcome : TapOutcome.NOT_LIKED));
+            }
+        };
+    }
+
+    private static Input.Tap firstCopy() {
+        return keyedLike(new Fence(HybridTimestamp.ZERO, time(150)), true);
+    }
+
+    private static Input.Tap secondCopy() {
+        return keyedLike(Fence.above(time(150)), true);
+    }
+
+    private static Outcome hears(TestReplica to, TestReplica from) {
+        return to.step(Steps.at(100), Steps.records(from.id, Steps.log(from, from.id)));
+    }
+
+    private static TapResult.Kind kind(Outcome outcome) {
+        return outcome.replies().get(0).result().kind();
+    }
+
+    @Test
+    void theFirstCopyLosesToALaterUnlikeThoughTheNextNodesClockIsBehind() {
+        home.step(Steps.at(149), firstCopy());
+        next.step(Steps.at(50), secondCopy());
+        next.step(Steps.at(51), Steps.unlike("p", "u"));
+        hears(next, home);
+        assertThat(next.register(KEY).present()).isFalse();
+    }
+
+    @Test
+    void theFirstCopyIsNotTakenAfterTheUnlikeHasArrived() {
+        next.step(Steps.at(50), secondCopy(), Steps.unlike("p", "u"));
+        hears(home, next);
+        Outcome late = home.step(Steps.at(101), firstCopy());
+        assertThat(kind(late)).isEqualTo(TapResult.Kind.FENCED);
+        assertThat(late.receipts()).isEmpty();
+        assertThat(home.register(KEY).present()).isFalse();
+    }
+
+    @Test
+    void theFirstCopyIsNotTakenWhenItsTimeIsOver() {
+        assertThat(kind(home.step(Steps.at(151), firstCopy()))).isEqualTo(TapResult.Kind.FENCED);
+    }
+
+    @Test
+    void theSecondCopyIsNotSupersededByTheFirst() {
+        home.step(Steps.at(90), firstCopy());
+        hears(next, home);
+        Input.Tap second = secondCopy();
+        second.setWaited(150_000);
+        assertThat(kind(next.step(Steps.at(150), second))).isEqualTo(TapResult.Kind.UNCHANGED);
+    }
+
+    @Test
+    void aPeerWhoseClockIsAheadDoesNotStopForwarding() {
+        next.step(Steps.at(400), Steps.like("p", "other"));
+        hears(home, next);
+        assertThat(kind(home.step(Steps.at(101), firstCopy()))).isEqualTo(TapResult.Kind.CHANGED);
+    }
+
+    @Test
+    void siblingsGetReceiptsWithOrWithoutATapAndOtherRegionsDropThem() {
+        meet();
+        List<Receipt> written = new ArrayList<>(
+                home.step(Steps.at(1), keyedLike(Fence.NONE, false)).receipts());
+        written.addAll(
+                home.step(Steps.at(2), Steps.like("p", "other"), firstCopy()).receipts());
+        assertThat(hears(next, home).receipts()).hasSize(2).isEqualTo(written);
+        assertThat(hears(replica("us/a/1"), home).receipts()).isEmpty();
+    }
+
+    @Test
+    void aReceiptAdds40BytesToARecordAndNothingWithoutSiblings() {
+        meet();
+        home.step(Steps.at(1), firstCopy());
+        next.step(Steps.at(1), firstCopy());
+        assertThat(Steps.log(home, home.id).get(0).bytes().length
+                        - Steps.log(next, next.id).get(0).bytes().length)
+                .isEqualTo(40);
+    }
+
+    private void meet() {
+        home.step(Steps.at(0), new Input.Members(MemberTable.EMPTY.with(next.id, Member.UNKNOWN)));
+    }
+}

@@ -1990,7 +1990,7 @@ components:
       type: string
       format: date-time
     Behind:
-      description: regions from which no data has arrived for 5 s
+      description: regions whose taps are more than 5 s late here; a dead node of a living region does not count
       type: array
       items:
         type: string

@@ -81,13 +81,16 @@ public final class StatusCommand extends ClientCommand {
         }
 
         /**
-         * The members that hold back the counts. News of other members arrives through a third node. A node never lists
-         * its own region as behind.
+         * The members that hold back the counts. News of other members arrives through a third node. A region with a
+         * living node is not behind, but its dead node holds back the time of the counts.
          */
         List<String> waitedFor() {
             return away.stream()
                     .filter(member -> status().behind().contains(member.region())
-                            || status().replica().startsWith(member.region() + "/"))
+                            || status().replica().startsWith(member.region() + "/")
+                            || peers().stream()
+                                    .anyMatch(
+                                            peer -> peer.isUp() && peer.region().equals(member.region())))
                     .map(MemberStatus::replica)
                     .toList();
         }

@@ -119,6 +119,15 @@ public class StatusCommandTest {
     }
 
     @Test
+    void deadNodeIsWaitedForAlthoughItsRegionIsNotBehind() {
+        us.answering(request -> request.path().equals("/v1/admin/members")
+                ? Reply.json(MEMBERS.replace("ap-1", "eu-2").replace("\"ap", "\"eu"))
+                : answer(request));
+
+        assertThat(run("status").err()).contains("counts wait for eu/eu-2/0d");
+    }
+
+    @Test
     void nobodyIsWaitedForWhoIsHeardOfByAThird() {
         status = Reply.json(STATUS.formatted("true", "", 0).replace("\"behind\":[\"ap\"]", "\"behind\":[]"));
 

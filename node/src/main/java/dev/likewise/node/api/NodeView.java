@@ -64,8 +64,8 @@ public interface NodeView {
      * The age of this node's data.
      *
      * @param asOf every region's acknowledged taps before this time are included, as far as this node knows
-     * @param behind regions that this node heard nothing from for 5 s
-     * @param lagMillis age of the data of each other region
+     * @param behind regions whose data here is older than 5 s; a node that its own region has lost does not count
+     * @param lagMillis age of the data of each other region, and of the own region while that is behind
      */
     record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> lagMillis) {}
 

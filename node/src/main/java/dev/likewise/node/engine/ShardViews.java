@@ -5,9 +5,13 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -90,27 +94,60 @@ final class ShardViews {
     private Freshness measure(ReplicaId self, MemberTable members, long nowMicros) {
         Collection<ShardView> shards = all();
         HybridTimestamp asOf = least(shards, ShardView::includedUntil);
-        Map<String, HybridTimestamp> byRegion = new TreeMap<>();
+        Map<String, Map<ReplicaId, HybridTimestamp>> regions = new HashMap<>();
         for (ReplicaId replica : members.active()) {
             if (!replica.equals(self)) {
                 HybridTimestamp heard =
                         least(shards, shard -> shard.heardUntil().getOrDefault(replica, HybridTimestamp.ZERO));
+                // Also a node that seems dead counts here: it may be cut off, and still take taps.
                 asOf = HybridTimestamp.min(asOf, heard);
-                byRegion.merge(replica.region(), heard, HybridTimestamp::min);
+                regions.computeIfAbsent(replica.region(), first -> new TreeMap<>())
+                        .put(replica, heard);
             }
         }
-        byRegion.remove(self.region());
-
         Map<String, Long> lagMillis = new TreeMap<>();
         SortedSet<String> behind = new TreeSet<>();
-        byRegion.forEach((region, heard) -> {
-            long lag = Math.max(0, TimeUnit.MICROSECONDS.toMillis(nowMicros - heard.micros()));
-            lagMillis.put(region, lag);
+        regions.forEach((region, nodes) -> {
+            boolean own = region.equals(self.region());
+            ReplicaId witness = own ? self : Collections.max(nodes.keySet(), Comparator.comparing(nodes::get));
+            long lag = 0;
+            for (Map.Entry<ReplicaId, HybridTimestamp> node : nodes.entrySet()) {
+                if (node.getKey().equals(witness) || !isGone(node.getKey(), witness, own, shards)) {
+                    lag = Math.max(
+                            lag,
+                            TimeUnit.MICROSECONDS.toMillis(
+                                    nowMicros - node.getValue().micros()));
+                }
+            }
             if (lag > BEHIND_MILLIS) {
                 behind.add(region);
             }
+            if (!own || lag > BEHIND_MILLIS) {
+                lagMillis.put(region, lag);
+            }
         });
         return new Freshness(Instant.EPOCH.plus(asOf.micros(), ChronoUnit.MICROS), behind, lagMillis);
+    }
+
+    /**
+     * Whether a node's region goes on without the node, and all known records of the node are here. Such a node does not
+     * make its region behind: this node has all that the region itself has.
+     *
+     * @param witness the node that speaks for the region: this node, or the node with the newest data here
+     */
+    private static boolean isGone(ReplicaId node, ReplicaId witness, boolean ownRegion, Collection<ShardView> shards) {
+        boolean lost = false;
+        for (ShardView shard : shards) {
+            long applied = shard.applied().seq(node);
+            if (shard.peers().values().stream().anyMatch(peer -> peer.reported().seq(node) > applied)) {
+                return false;
+            }
+            PeerProgress said = shard.peers().get(witness);
+            lost |= ownRegion
+                    ? !shard.passesTo().contains(node)
+                    : said != null && !said.passesTo().contains(node);
+        }
+        return lost;
     }
 
     private static HybridTimestamp least(Collection<ShardView> shards, Function<ShardView, HybridTimestamp> of) {

@@ -67,7 +67,7 @@ final class ReplicaMetrics {
     private void cluster(MetricWriter out) {
         MetricWriter.Gauge staleness = out.gauge(
                 "likewise_view_staleness_seconds",
-                "Age of the newest moment up to which this node has all taps of a region.");
+                "Age of the newest moment up to which this node has all taps that a region has.");
         new TreeMap<>(view.freshness().lagMillis())
                 .forEach((region, millis) -> staleness.is(millis / MILLIS, "region", region));
         out.gauge("likewise_members", "Replicas that this node knows, by state.")

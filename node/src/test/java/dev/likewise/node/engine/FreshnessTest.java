@@ -3,18 +3,23 @@ package dev.likewise.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.replica.ShardView.PeerProgress;
+import dev.likewise.replication.store.ForkTips;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
     private static final ReplicaId SELF = ReplicaId.parse("eu/eu-1/a");
+    private static final ReplicaId SIBLING = ReplicaId.parse("eu/eu-2/a");
     private static final ReplicaId US = ReplicaId.parse("us/us-1/a");
     private static final ReplicaId US2 = ReplicaId.parse("us/us-2/a");
     private static final ReplicaId AP = ReplicaId.parse("ap/ap-1/a");
@@ -75,6 +80,72 @@ class FreshnessTest {
         MemberTable members = MemberTable.EMPTY.with(US, Member.UNKNOWN.asRetired());
 
         assertThat(views.freshness(SELF, members, clock).asOf()).isEqualTo(instant(ago(10)));
+    }
+
+    @Test
+    void aDeadNodeHoldsAsOfButDoesNotMakeItsLivingRegionBehind() {
+        publish(Map.of(US, ago(100), US2, ago(60_000)), US, progress(VersionVector.EMPTY, false));
+        Freshness freshness = freshness(US, US2);
+        assertThat(freshness.behind()).isEmpty();
+        assertThat(freshness.lagMillis().get("us")).isBetween(100L, 5_000L);
+        assertThat(freshness.asOf()).isEqualTo(instant(ago(60_000)));
+    }
+
+    @Test
+    void aSilentNodeThatItsSiblingStillServesMakesItsRegionBehind() {
+        publish(Map.of(US, ago(100), US2, ago(60_000)), US, progress(VersionVector.EMPTY, false, US2));
+        assertThat(freshness(US, US2).behind()).containsExactly("us");
+    }
+
+    @Test
+    void aDeadNodeMakesItsRegionBehindUntilItsLastRecordsAreHere() {
+        VersionVector more = VersionVector.EMPTY.with(US2, new LogPosition(1, 1));
+        publish(Map.of(US, ago(100), US2, ago(60_000)), US, progress(more, false));
+        assertThat(freshness(US, US2).behind()).containsExactly("us");
+    }
+
+    @Test
+    void aRegionIsBehindWhenItsLastNodeIsSilentToo() {
+        publish(Map.of(US, ago(6_000), US2, ago(60_000)), US, progress(VersionVector.EMPTY, false));
+        assertThat(freshness(US, US2).behind()).containsExactly("us");
+    }
+
+    @Test
+    void theOwnRegionIsBehindWhileTheTapsOfALivingSiblingAreLate() {
+        publish(Map.of(SIBLING, ago(6_000)), SIBLING, progress(VersionVector.EMPTY, true));
+        assertThat(freshness(SIBLING).behind()).containsExactly("eu");
+        assertThat(freshness(SIBLING).lagMillis()).containsOnlyKeys("eu");
+    }
+
+    @Test
+    void aDeadSiblingHoldsOnlyAsOf() {
+        publish(Map.of(SIBLING, ago(6_000)), SIBLING, progress(VersionVector.EMPTY, false));
+        Freshness freshness = freshness(SIBLING);
+        assertThat(freshness.behind()).isEmpty();
+        assertThat(freshness.lagMillis()).isEmpty();
+        assertThat(freshness.asOf()).isEqualTo(instant(ago(6_000)));
+    }
+
+    private static PeerProgress progress(VersionVector reported, boolean servedSibling, ReplicaId... passesTo) {
+        return new PeerProgress(0, reported, servedSibling, Set.of(passesTo));
+    }
+
+    private void publish(Map<ReplicaId, HybridTimestamp> heard, ReplicaId peer, PeerProgress progress) {
+        for (int shard = 0; shard < views.size(); shard++) {
+            views.publish(new ShardView(
+                    shard,
+                    VersionVector.EMPTY,
+                    VersionVector.EMPTY,
+                    HybridTimestamp.ZERO,
+                    ago(0),
+                    heard,
+                    0,
+                    false,
+                    ShardView.TombstoneGauges.NONE,
+                    VersionVector.EMPTY,
+                    ForkTips.NONE,
+                    Map.of(peer, progress)));
+        }
     }
 
     private Freshness freshness(ReplicaId... others) {

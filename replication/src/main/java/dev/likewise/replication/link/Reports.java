@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The reports on one link. A report holds only what has changed since the last report that the peer has confirmed, as
@@ -79,7 +80,9 @@ final class Reports {
         private Optional<ShardReport> shardReport(ShardView view) {
             ShardView known = view.shard() < seen.views().size() ? seen.views().get(view.shard()) : null;
             // Reports do not carry the progress of peers, so a change of it alone is no news.
-            if (known != null && view.withoutPeers().equals(known.withoutPeers())) {
+            if (known != null
+                    && view.withoutPeers().equals(known.withoutPeers())
+                    && view.passesTo().equals(known.passesTo())) {
                 return Optional.empty();
             }
             return Optional.of(ShardReport.newBuilder()
@@ -92,6 +95,8 @@ final class Reports {
                     .setPending(view.pending())
                     .addAllHeard(Frames.positions(view.heard()))
                     .addAllForks(Frames.tips(view.forks()))
+                    .addAllPassesTo(
+                            view.passesTo().stream().map(ReplicaId::toString).toList())
                     .build());
         }
 
@@ -186,7 +191,8 @@ final class Reports {
                     Frames.vector(report.getHeardList()),
                     Frames.tips(report.getForksList()),
                     retired,
-                    allMet);
+                    allMet,
+                    report.getPassesToList().stream().map(ReplicaId::parse).collect(Collectors.toSet()));
         }
 
         /** Overwrites and does not merge: the peer's latest position counts, even if it went back. */

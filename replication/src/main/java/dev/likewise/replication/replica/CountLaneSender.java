@@ -80,7 +80,7 @@ final class CountLaneSender {
         if (backlog == null || !backlog.holdsRecords()) {
             return true;
         }
-        if (peer.sent() >= end.seq() || peer.view().takesNothing()) {
+        if (peer.own().sent() >= end.seq() || peer.view().takesNothing()) {
             backlog.clear(end.seq());
             return true;
         }
@@ -124,7 +124,9 @@ final class CountLaneSender {
         if (backlog == null) {
             return;
         }
-        if (peer.isUp() && (peer.sent() >= end.seq() || peer.view().takesNothing())) {
+        // A peer behind a gateway is sent no records. It is behind as long as its gateway is.
+        PeerState receiver = peer.via == null || backlog.holdsRecords() ? peer : peer.via;
+        if (peer.isUp() && (receiver.own().sent() >= end.seq() || peer.view().takesNothing())) {
             backlog.clear(end.seq());
             return;
         }

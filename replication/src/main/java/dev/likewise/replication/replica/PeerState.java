@@ -3,27 +3,29 @@ package dev.likewise.replication.replica;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
-import dev.likewise.replication.store.StoredRecord;
-import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * All that this shard knows of one peer: its last report, what it has acknowledged, and which own records are on their
- * way to it. The window bounds memory for a slow or dead peer. There is no send queue: the log is the queue.
- *
- * <p>Source: the progress of a follower in Ongaro, "Consensus: bridging theory and practice", 2014, section 10.2.1, and
- * etcd-io/raft's {@code tracker} package.
+ * All that this shard knows of one peer: its last report, what it has acknowledged, and which records are on their way
+ * to it.
  */
 final class PeerState {
-    private static final int BACKOFF_MAX = 4;
-
-    private record InFlight(long seq, int bytes) {}
-
     /** "All my taps up to this time are in my log up to this record." */
     private record Promise(long seq, HybridTimestamp until) {}
 
     final ReplicaId peer;
+
+    /** Whether the peer is in the own region. */
+    final boolean sibling;
+
     private final ReplicaId self;
-    private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
+
+    /** The logs of other regions that this shard passes on to the peer, by origin. */
+    private final Map<ReplicaId, Outbox> passed = new TreeMap<>();
+
+    /** The gateway that passes the own records on to this peer; {@code null} if the peer gets them directly. */
+    PeerState via;
 
     /** Own columns to send ahead of the records; {@code null} before the first link and after the peer is retired. */
     CountLaneSender.Backlog lane;
@@ -33,32 +35,35 @@ final class PeerState {
     private VersionVector acked = VersionVector.EMPTY;
     private Promise promise;
     private HybridTimestamp heardUntil;
-    private long sent;
-    private long inFlightBytes;
-    private long progressedAt;
-    private int backoff;
+    private Outbox own;
     private long trimmedSaidAt;
     private boolean trimmedSaid;
 
     PeerState(ReplicaId peer, ReplicaId self) {
         this.peer = peer;
         this.self = self;
+        this.sibling = peer.isSiblingOf(self);
+        this.own = new Outbox(self, 0);
     }
 
     /** A new link is up. Records sent on an older link may be lost, so sending starts from what the peer reports. */
-    void up(PeerView reported, long ticks) {
+    void up(PeerView reported) {
         up = true;
         view = reported;
         acked = reported.applied();
-        rewind(ticks);
-        backoff = 0;
+        emptyOutboxes();
         trimmedSaid = false;
     }
 
     void down() {
         up = false;
-        inFlight.clear();
-        inFlightBytes = 0;
+        emptyOutboxes();
+        via = null;
+    }
+
+    private void emptyOutboxes() {
+        own = new Outbox(self, ackedSeq());
+        passed.clear();
     }
 
     boolean isUp() {
@@ -86,17 +91,9 @@ final class PeerState {
     }
 
     void ack(VersionVector applied, long ticks) {
-        long before = ackedSeq();
         acked = VersionVector.merge(acked, applied);
-        if (ackedSeq() == before) {
-            return;
-        }
-        while (!inFlight.isEmpty() && inFlight.peekFirst().seq() <= ackedSeq()) {
-            inFlightBytes -= inFlight.removeFirst().bytes();
-        }
-        sent = Math.max(sent, ackedSeq());
-        progressedAt = ticks;
-        backoff = 0;
+        own.ack(ackedSeq(), ticks);
+        passed.forEach((origin, outbox) -> outbox.ack(acked.seq(origin), ticks));
     }
 
     /**
@@ -131,33 +128,24 @@ final class PeerState {
         return heardUntil;
     }
 
-    /** The number of the last own record that was sent. */
-    long sent() {
-        return sent;
+    /** The outbox of the own log. */
+    Outbox own() {
+        return own;
     }
 
-    /** How many more bytes may be sent. One record may always be sent when nothing is in flight. */
-    long room(int windowBytes) {
-        return inFlight.isEmpty() ? Math.max(1, windowBytes) : windowBytes - inFlightBytes;
+    /** The outbox of a log that this shard passes on. */
+    Outbox passed(ReplicaId origin) {
+        return passed.computeIfAbsent(origin, first -> new Outbox(origin, acked.seq(origin)));
     }
 
-    void sent(StoredRecord record, long ticks) {
-        if (inFlight.isEmpty()) {
-            progressedAt = ticks;
-        }
-        inFlight.addLast(new InFlight(record.seq(), record.bytes().length));
-        inFlightBytes += record.bytes().length;
-        sent = record.seq();
+    /** This shard no longer passes a log on. */
+    void stopPassing(ReplicaId origin) {
+        passed.remove(origin);
     }
 
-    /**
-     * Sends again from the last acknowledged record if the peer has made no progress for too long: frames were lost.
-     */
-    void resendIfStuck(long resendMillis, long ticks) {
-        if (!inFlight.isEmpty() && ticks - progressedAt >= resendMillis << backoff) {
-            backoff = Math.min(backoff + 1, BACKOFF_MAX);
-            rewind(ticks);
-        }
+    /** Whether the peer is a sibling that has a link, and takes the records that this shard sends. */
+    boolean isServedSibling() {
+        return sibling && up && !own.isStuck() && passed.values().stream().noneMatch(Outbox::isStuck);
     }
 
     /** Whether to tell the peer now that the records it needs are trimmed. True at most once in each pause. */
@@ -168,12 +156,5 @@ final class PeerState {
             trimmedSaidAt = ticks;
         }
         return due;
-    }
-
-    private void rewind(long ticks) {
-        inFlight.clear();
-        inFlightBytes = 0;
-        sent = ackedSeq();
-        progressedAt = ticks;
     }
 }

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param forks the peer's tips of forked logs
  * @param retired the replicas that the peer knows as retired
  * @param allMet whether the peer has met all its configured peers; it has then also reported their members
+ * @param passesTo the siblings to which the peer passes on the records of other regions
  */
 public record PeerView(
         VersionVector applied,
@@ -27,7 +28,8 @@ public record PeerView(
         VersionVector heard,
         ForkTips forks,
         Set<ReplicaId> retired,
-        boolean allMet) {
+        boolean allMet,
+        Set<ReplicaId> passesTo) {
     /** The view before the first report. */
     public static final PeerView NOTHING = new PeerView(
             VersionVector.EMPTY,
@@ -37,7 +39,8 @@ public record PeerView(
             VersionVector.EMPTY,
             ForkTips.NONE,
             Set.of(),
-            false);
+            false,
+            Set.of());
 
     /** A peer that is not pending, knows no retired replica, and has met all its peers. */
     public PeerView(VersionVector applied, VersionVector purged, HybridTimestamp includedUntil) {
@@ -52,16 +55,17 @@ public record PeerView(
             boolean pending,
             Set<ReplicaId> retired,
             boolean allMet) {
-        this(applied, purged, includedUntil, pending, VersionVector.EMPTY, ForkTips.NONE, retired, allMet);
+        this(applied, purged, includedUntil, pending, VersionVector.EMPTY, ForkTips.NONE, retired, allMet, Set.of());
     }
 
     public PeerView {
         retired = Set.copyOf(retired);
+        passesTo = Set.copyOf(passesTo);
     }
 
     /** A copy with the peer's new knowledge of the members. */
     public PeerView withMembership(Set<ReplicaId> nowRetired, boolean nowAllMet) {
-        return new PeerView(applied, purged, includedUntil, pending, heard, forks, nowRetired, nowAllMet);
+        return new PeerView(applied, purged, includedUntil, pending, heard, forks, nowRetired, nowAllMet, passesTo);
     }
 
     /** Whether the peer is new and accepts only a snapshot. */

@@ -21,10 +21,10 @@ import java.util.TreeSet;
 
 /**
  * The peers of this shard, and all records that travel between them: pushes own records, acknowledges others' records,
- * answers pulls, and pulls from a third replica when a link is cut.
+ * passes the records of other regions on to siblings, answers pulls, and pulls from a third replica when a link is cut.
  */
 final class Peers {
-    /** The most messages that one step pushes to one peer, so that a step stays short when a whole window is free. */
+    /** The most messages of one log that a step pushes to one peer. So a step stays short when a window is free. */
     private static final int PUSHES_A_STEP = 4;
 
     private record Pull(ReplicaId peer, ReplicaId origin) {}
@@ -34,7 +34,12 @@ final class Peers {
     private final ShardReader store;
     private final CountLaneSender lane;
     private final Relay relay;
+    private final Rules rules;
+    private final Gateways gateways;
     private final NavigableMap<ReplicaId, PeerState> peers = new TreeMap<>();
+
+    /** For each origin in another region, the number of the last record that came here over a long line. */
+    private final NavigableMap<ReplicaId, Long> crossed = new TreeMap<>();
 
     /** For each peer, the origins whose records it has sent in this step. */
     private final NavigableMap<ReplicaId, TreeSet<ReplicaId>> acksDue = new TreeMap<>();
@@ -42,16 +47,24 @@ final class Peers {
     /** Pulls that were answered in this step. */
     private final Set<Pull> answered = new HashSet<>();
 
-    Peers(ReplicaId self, ReplicaSettings settings, ShardReader store) {
+    Peers(ReplicaId self, int shard, ReplicaSettings settings, Rules rules, ShardReader store) {
         this.self = self;
         this.settings = settings;
         this.store = store;
+        this.rules = rules;
+        this.gateways = new Gateways(shard, rules);
         this.lane = new CountLaneSender(self, settings, store);
         this.relay = new Relay(self, settings.relayGraceMillis());
     }
 
     private PeerState of(ReplicaId peer) {
-        return peers.computeIfAbsent(peer, added -> new PeerState(added, self));
+        return peers.computeIfAbsent(peer, id -> {
+            PeerState added = new PeerState(id, self);
+            if (!added.sibling) {
+                gateways.add(added);
+            }
+            return added;
+        });
     }
 
     /** What a member has durably applied, as far as it is known; {@link VersionVector#EMPTY} for an unknown member. */
@@ -95,14 +108,18 @@ final class Peers {
         for (PeerState peer : peers.values()) {
             progress.put(
                     peer.peer,
-                    new ShardView.PeerProgress(peer.ackedSeq(), peer.view().applied()));
+                    new ShardView.PeerProgress(
+                            peer.ackedSeq(),
+                            peer.view().applied(),
+                            peer.isServedSibling(),
+                            peer.view().passesTo()));
         }
         return progress;
     }
 
     void up(StepState step, ReplicaId id, PeerView view) {
         PeerState peer = of(id);
-        peer.up(view, step.now.ticks());
+        peer.up(view);
         peer.promised(step.applied.seq(id));
         lane.up(peer, step.applied.seq(self));
     }
@@ -120,6 +137,7 @@ final class Peers {
     /** A peer is retired: nothing more is sent to it. */
     void forget(ReplicaId id) {
         down(id);
+        gateways.remove(id);
         if (peers.containsKey(id)) {
             peers.get(id).lane = null;
         }
@@ -144,6 +162,9 @@ final class Peers {
         if (anyNew) {
             relay.delivered(origin, from, step.now.ticks());
             applied(step, origin);
+            if (rules.passesOn(!from.isSiblingOf(self) && !origin.isSiblingOf(self))) {
+                crossed.put(origin, step.applied.seq(origin));
+            }
         }
     }
 
@@ -192,7 +213,7 @@ final class Peers {
     }
 
     /**
-     * Ends a step: sends acknowledgements, pulls, own records and, to peers that are behind, own columns.
+     * Ends a step: sends acknowledgements, pulls, records and, to peers that are behind, own columns.
      *
      * @param fresh own records of this step
      * @param end where the own log ends with this step
@@ -203,14 +224,50 @@ final class Peers {
         answered.clear();
         relay.check(step, peers.values());
         for (PeerState peer : peers.values()) {
-            peer.resendIfStuck(settings.resendMillis(), step.now.ticks());
-            boolean mayPush = lane.goAhead(step, peer, end);
-            int front = step.sends.size();
-            if (mayPush) {
-                push(step, peer, fresh, end.seq());
-            }
-            lane.follow(step, peer, end, front);
+            watch(step, peer.own(), end.seq());
         }
+        gateways.choose();
+        for (PeerState peer : peers.values()) {
+            if (peer.via == null) {
+                sendOwn(step, peer, fresh, end);
+            }
+        }
+        // The count lane of a peer behind a gateway depends on what the gateway was just sent.
+        for (PeerState peer : peers.values()) {
+            if (peer.via != null) {
+                sendOwn(step, peer, fresh, end);
+            } else if (peer.sibling && peer.isUp()) {
+                crossed.forEach((origin, last) -> passOn(step, peer, origin, last));
+            }
+        }
+    }
+
+    private void watch(StepState step, Outbox outbox, long end) {
+        outbox.resendIfStuck(settings.resendMillis(), step.now.ticks());
+        outbox.watch(end, settings.relayGraceMillis(), step.now.ticks());
+    }
+
+    private void sendOwn(StepState step, PeerState peer, List<StoredRecord> fresh, LogPosition end) {
+        boolean mayPush = lane.goAhead(step, peer, end);
+        int front = step.sends.size();
+        if (mayPush && peer.via == null) {
+            push(step, peer, peer.own(), fresh, end.seq());
+        }
+        lane.follow(step, peer, end, front);
+    }
+
+    private void passOn(StepState step, PeerState sibling, ReplicaId origin, long last) {
+        if (sibling.acked().seq(origin) >= last || step.state.forks().isForked(origin)) {
+            // Nobody applies or acknowledges the records of a forked log.
+            sibling.stopPassing(origin);
+            return;
+        }
+        List<StoredRecord> fresh = step.records().stream()
+                .filter(added -> added.origin().equals(origin))
+                .toList();
+        Outbox outbox = sibling.passed(origin);
+        watch(step, outbox, last);
+        push(step, sibling, outbox, fresh, last);
     }
 
     private static Message ack(StepState step, Collection<ReplicaId> origins) {
@@ -220,38 +277,41 @@ final class Peers {
     }
 
     /**
-     * Sends own records to one peer as far as its window allows: those of this step from memory, older ones from the
-     * log.
+     * Sends the records of one log to one peer as far as the window allows: those of this step from memory, older ones
+     * from the store.
      *
-     * @param fresh own records of this step, which the store does not have yet
-     * @param end the number of the last own record
+     * @param fresh the log's records of this step, which the store does not have yet
+     * @param end the number of the last record that the peer should get
      */
-    void push(StepState step, PeerState peer, List<StoredRecord> fresh, long end) {
+    void push(StepState step, PeerState peer, Outbox outbox, List<StoredRecord> fresh, long end) {
         if (peer.view().takesNothing()) {
             return;
         }
-        for (int messages = 0; peer.isUp() && peer.sent() < end && peer.room(settings.windowBytes()) > 0; messages++) {
+        for (int messages = 0;
+                peer.isUp() && outbox.sent() < end && outbox.room(settings.windowBytes()) > 0;
+                messages++) {
             if (messages == PUSHES_A_STEP) {
                 step.unfinished = true;
                 return;
             }
-            List<StoredRecord> batch = nextBatch(peer, fresh);
+            List<StoredRecord> batch = nextBatch(outbox, fresh);
             if (batch.isEmpty()) {
-                if (peer.maySayTrimmed(settings.resendMillis(), step.now.ticks())) {
-                    sayTrimmed(step, peer.peer, self, peer.sent());
+                // Only the origin says so. It may still have records that a gateway has trimmed.
+                if (outbox.origin.equals(self) && peer.maySayTrimmed(settings.resendMillis(), step.now.ticks())) {
+                    sayTrimmed(step, peer.peer, self, outbox.sent());
                 }
                 return;
             }
-            batch.forEach(record -> peer.sent(record, step.now.ticks()));
+            batch.forEach(record -> outbox.sent(record, step.now.ticks()));
             step.send(peer.peer, Message.Records.of(batch));
         }
     }
 
-    private List<StoredRecord> nextBatch(PeerState peer, List<StoredRecord> fresh) {
-        long budget = Math.min(peer.room(settings.windowBytes()), settings.pullBytes());
-        long after = peer.sent();
+    private List<StoredRecord> nextBatch(Outbox outbox, List<StoredRecord> fresh) {
+        long budget = Math.min(outbox.room(settings.windowBytes()), settings.pullBytes());
+        long after = outbox.sent();
         if (fresh.isEmpty() || after + 1 < fresh.get(0).seq()) {
-            return store.records(self, after, (int) budget);
+            return store.records(outbox.origin, after, (int) budget);
         }
         List<StoredRecord> batch = new ArrayList<>();
         for (StoredRecord record : fresh) {
@@ -284,10 +344,13 @@ final class Peers {
         }
 
         /**
-         * New records were applied. Records from the origin restart the grace time; relayed ones allow the next pull.
+         * New records were applied. Records that the origin has pushed, or that a sibling has passed on, restart the
+         * grace time. Pulled records allow the next pull.
          */
         void delivered(ReplicaId origin, ReplicaId from, long ticks) {
-            if (from.equals(origin)) {
+            Asked last = asked.get(origin);
+            boolean answer = last != null && last.peer().equals(from);
+            if (from.equals(origin) || (!answer && from.isSiblingOf(self))) {
                 behindSince.put(origin, ticks);
             } else {
                 asked.remove(origin);
@@ -325,7 +388,10 @@ final class Peers {
             }
         }
 
-        /** The peer that has most of an origin's log. A peer that did not answer the last pull comes last. */
+        /**
+         * A sibling that has more of an origin's log, or else the peer that has most. After a pull without an answer,
+         * that peer comes last, and siblings are not preferred: the whole region may have a fault.
+         */
         private static Optional<PeerState> best(
                 ReplicaId origin, long have, Collection<PeerState> peers, Asked unanswered) {
             return peers.stream()
@@ -333,6 +399,7 @@ final class Peers {
                     .filter(peer -> peer.acked().seq(origin) > have)
                     .max(Comparator.<PeerState>comparingInt(
                                     peer -> unanswered != null && peer.peer.equals(unanswered.peer()) ? 0 : 1)
+                            .thenComparing(peer -> peer.sibling && unanswered == null)
                             .thenComparingLong(peer -> peer.acked().seq(origin))
                             .thenComparing(peer -> peer.peer));
         }

@@ -56,6 +56,7 @@ public final class Replica implements Stepper {
     private final Purging purging;
     private final SnapshotSource source;
     private final SnapshotSink sink;
+    private final Sponsors sponsors;
     private final Digests digests;
 
     private ShardState state;
@@ -116,8 +117,8 @@ public final class Replica implements Stepper {
         lane = new CountLaneValues(settings.lane(), rules);
         taps = new LocalTaps(self, clock, rules, counting, log, lane);
         records = new RemoteRecords(self, clock, rules, counting, forks);
-        peers = new Peers(self, settings, store);
-
+        peers = new Peers(self, shard, settings, rules, store);
+        sponsors = new Sponsors(self, settings.relayGraceMillis(), peers);
         trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
         purging = new Purging(self, settings.purge(), rules, store, peers);
         source = new SnapshotSource(settings.snapshots(), store);
@@ -246,17 +247,18 @@ public final class Replica implements Stepper {
         step.recount = true;
         forks.merged(step, head);
         digests.merged();
+        sponsors.merged();
         peers.jumped(step, head.applied());
     }
 
     /** Asks a peer for the first snapshot, or begins without one if all members are empty. */
     private void askIfNewcomer(StepState step) {
         if (newcomer && !sink.isPending()) {
-            peers.connected().stream()
-                    .filter(peer -> !peer.view().pending() && members.isActive(peer.peer))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            sponsor -> sink.ask(step, sponsor.peer), () -> newcomer = !founding || !mayFound(step.now));
+            if (sponsors.exist(step)) {
+                sponsors.forNewcomer(step).ifPresent(sponsor -> sink.ask(step, sponsor));
+            } else {
+                newcomer = !founding || !mayFound(step.now);
+            }
         }
     }
 
@@ -488,8 +490,8 @@ public final class Replica implements Stepper {
         public Void trimmed(Message.Trimmed trimmed) {
             boolean gap = step.applied.seq(trimmed.origin()) + 1 < trimmed.firstSeq();
             boolean serves = peers.reported(from).map(view -> !view.pending()).orElse(false);
-            if (takesFrom(from) && gap && serves && !trimmed.origin().equals(self)) {
-                sink.ask(step, from);
+            if (takesFrom(from) && gap && serves && !trimmed.origin().equals(self) && !sink.isPending()) {
+                sink.ask(step, sponsors.forGap(step, from, trimmed));
             }
             return null;
         }

@@ -84,6 +84,23 @@ class Rules {
         return !retired;
     }
 
+    // Gateways
+
+    /** Whether the origin sends no records to a node, because the node's gateway reports that it passes them on. */
+    boolean leavesToGateway(boolean gatewayPassesOn) {
+        return gatewayPassesOn;
+    }
+
+    /** Whether new records go on to the siblings. */
+    boolean passesOn(boolean fromAnotherRegion) {
+        return fromAnotherRegion;
+    }
+
+    /** Whether a node is neither a gateway nor left to one, so that it gets the records directly. */
+    boolean bypasses(boolean stuck) {
+        return stuck;
+    }
+
     // The count lane
 
     /** Takes columns that come ahead of their records. They are only shown, never stored. */

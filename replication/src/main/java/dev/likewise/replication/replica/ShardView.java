@@ -5,6 +5,9 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.ForkTips;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The published state of a shard, valid once its step is durable. Immutable, so any thread may read it.
@@ -65,6 +68,13 @@ public record ShardView(
         peers = Map.copyOf(peers);
     }
 
+    /** The siblings to which this shard passes on the records of other regions. */
+    public SortedSet<ReplicaId> passesTo() {
+        SortedSet<ReplicaId> siblings = new TreeSet<>(peers.keySet());
+        siblings.removeIf(peer -> !peers.get(peer).servedSibling());
+        return siblings;
+    }
+
     /** A copy without the progress of the peers. */
     public ShardView withoutPeers() {
         return new ShardView(
@@ -87,8 +97,10 @@ public record ShardView(
      *
      * @param ackedSeq the number of the last own record that the peer has, by its acknowledgements and reports
      * @param reported the applied vector of its last report. An acknowledgement is newer, but names only some origins.
+     * @param servedSibling whether the peer is a sibling that has a link, and takes the records that this shard sends
+     * @param passesTo the peer's own {@link ShardView#passesTo}, by its last report
      */
-    public record PeerProgress(long ackedSeq, VersionVector reported) {}
+    public record PeerProgress(long ackedSeq, VersionVector reported, boolean servedSibling, Set<ReplicaId> passesTo) {}
 
     /**
      * The tombstones of one shard, counted by the last complete sweep.

@@ -60,7 +60,8 @@ class ForkDetectorTest {
                 VersionVector.EMPTY,
                 forks,
                 Set.of(),
-                true);
+                true,
+                Set.of());
     }
 
     private static List<Fault.Kind> kinds(Outcome outcome) {

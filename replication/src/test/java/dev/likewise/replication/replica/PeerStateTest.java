@@ -20,7 +20,7 @@ class PeerStateTest {
 
     @BeforeEach
     void up() {
-        peer.up(PeerView.NOTHING, 0);
+        peer.up(PeerView.NOTHING);
     }
 
     private static StoredRecord record(long seq, int bytes) {
@@ -33,26 +33,26 @@ class PeerStateTest {
 
     @Test
     void oneRecordMayAlwaysGoWhenNothingIsUnderWay() {
-        assertThat(peer.room(0)).isEqualTo(1);
-        peer.sent(record(1, 500), 0);
-        assertThat(peer.room(WINDOW_BYTES)).isNegative();
+        assertThat(peer.own().room(0)).isEqualTo(1);
+        peer.own().sent(record(1, 500), 0);
+        assertThat(peer.own().room(WINDOW_BYTES)).isNegative();
     }
 
     @Test
     void acknowledgementMakesRoomForWhatItCovers() {
-        peer.sent(record(1, 40), 0);
-        peer.sent(record(2, 40), 0);
-        assertThat(peer.room(WINDOW_BYTES)).isEqualTo(20);
+        peer.own().sent(record(1, 40), 0);
+        peer.own().sent(record(2, 40), 0);
+        assertThat(peer.own().room(WINDOW_BYTES)).isEqualTo(20);
         peer.ack(has(1), 1);
-        assertThat(peer.room(WINDOW_BYTES)).isEqualTo(60);
+        assertThat(peer.own().room(WINDOW_BYTES)).isEqualTo(60);
         assertThat(peer.ackedSeq()).isEqualTo(1);
-        assertThat(peer.sent()).isEqualTo(2);
+        assertThat(peer.own().sent()).isEqualTo(2);
     }
 
     @Test
     void oldAcknowledgementTakesNothingBack() {
-        peer.sent(record(1, 10), 0);
-        peer.sent(record(2, 10), 0);
+        peer.own().sent(record(1, 10), 0);
+        peer.own().sent(record(2, 10), 0);
         peer.ack(has(2), 1);
         peer.ack(has(1), 2);
         peer.ack(VersionVector.EMPTY, 2);
@@ -61,18 +61,18 @@ class PeerStateTest {
 
     @Test
     void acknowledgementBeyondWhatWasSentEmptiesTheWindow() {
-        peer.sent(record(1, 10), 0);
+        peer.own().sent(record(1, 10), 0);
         peer.ack(has(Long.MAX_VALUE), 1);
-        assertThat(peer.room(WINDOW_BYTES)).isEqualTo(WINDOW_BYTES);
-        assertThat(peer.sent()).isEqualTo(Long.MAX_VALUE);
+        assertThat(peer.own().room(WINDOW_BYTES)).isEqualTo(WINDOW_BYTES);
+        assertThat(peer.own().sent()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void acknowledgementOfAnotherOriginIsNoProgress() {
-        peer.sent(record(1, 10), 0);
+        peer.own().sent(record(1, 10), 0);
         peer.ack(VersionVector.EMPTY.with(B, new LogPosition(9, 9)), 5);
-        peer.resendIfStuck(RESEND_MILLIS, 10);
-        assertThat(peer.sent()).isZero();
+        peer.own().resendIfStuck(RESEND_MILLIS, 10);
+        assertThat(peer.own().sent()).isZero();
         assertThat(peer.acked().seq(B)).isEqualTo(9);
     }
 
@@ -80,54 +80,54 @@ class PeerStateTest {
     void whatIsNotAcknowledgedIsSentAgainEverMoreSeldom() {
         long ticks = 0;
         for (int pause : new int[] {10, 20, 40, 80, 160, 160}) {
-            peer.sent(record(1, 10), ticks);
-            peer.resendIfStuck(RESEND_MILLIS, ticks + pause - 1);
-            assertThat(peer.sent()).as("before %d ms", pause).isEqualTo(1);
+            peer.own().sent(record(1, 10), ticks);
+            peer.own().resendIfStuck(RESEND_MILLIS, ticks + pause - 1);
+            assertThat(peer.own().sent()).as("before %d ms", pause).isEqualTo(1);
             ticks += pause;
-            peer.resendIfStuck(RESEND_MILLIS, ticks);
-            assertThat(peer.sent()).as("after %d ms", pause).isZero();
+            peer.own().resendIfStuck(RESEND_MILLIS, ticks);
+            assertThat(peer.own().sent()).as("after %d ms", pause).isZero();
         }
     }
 
     @Test
     void progressMakesThePausesShortAgain() {
-        peer.sent(record(1, 10), 0);
-        peer.resendIfStuck(RESEND_MILLIS, 10);
-        peer.sent(record(1, 10), 10);
-        peer.sent(record(2, 10), 10);
+        peer.own().sent(record(1, 10), 0);
+        peer.own().resendIfStuck(RESEND_MILLIS, 10);
+        peer.own().sent(record(1, 10), 10);
+        peer.own().sent(record(2, 10), 10);
         peer.ack(has(1), 15);
-        peer.resendIfStuck(RESEND_MILLIS, 24);
-        assertThat(peer.sent()).isEqualTo(2);
-        peer.resendIfStuck(RESEND_MILLIS, 25);
-        assertThat(peer.sent()).isEqualTo(1);
+        peer.own().resendIfStuck(RESEND_MILLIS, 24);
+        assertThat(peer.own().sent()).isEqualTo(2);
+        peer.own().resendIfStuck(RESEND_MILLIS, 25);
+        assertThat(peer.own().sent()).isEqualTo(1);
     }
 
     @Test
     void nothingIsSentAgainWhenNothingIsUnderWay() {
         peer.ack(has(5), 0);
-        peer.resendIfStuck(RESEND_MILLIS, 1_000_000);
-        assertThat(peer.sent()).isEqualTo(5);
+        peer.own().resendIfStuck(RESEND_MILLIS, 1_000_000);
+        assertThat(peer.own().sent()).isEqualTo(5);
     }
 
     @Test
     void newLinkGoesOnFromWhatThePeerSaysItHas() {
-        peer.sent(record(1, 10), 0);
-        peer.sent(record(2, 10), 0);
+        peer.own().sent(record(1, 10), 0);
+        peer.own().sent(record(2, 10), 0);
         peer.ack(has(2), 0);
         peer.down();
         assertThat(peer.isUp()).isFalse();
-        peer.up(new PeerView(has(1), VersionVector.EMPTY, HybridTimestamp.ZERO), 9);
+        peer.up(new PeerView(has(1), VersionVector.EMPTY, HybridTimestamp.ZERO));
         assertThat(peer.isUp()).isTrue();
-        assertThat(peer.sent()).as("also where it went back").isEqualTo(1);
+        assertThat(peer.own().sent()).as("also where it went back").isEqualTo(1);
         assertThat(peer.ackedSeq()).isEqualTo(1);
     }
 
     @Test
     void secondLinkForgetsWhatWasUnderWayOnTheFirst() {
-        peer.sent(record(1, 90), 0);
-        peer.up(PeerView.NOTHING, 1);
-        assertThat(peer.room(WINDOW_BYTES)).isEqualTo(WINDOW_BYTES);
-        assertThat(peer.sent()).isZero();
+        peer.own().sent(record(1, 90), 0);
+        peer.up(PeerView.NOTHING);
+        assertThat(peer.own().room(WINDOW_BYTES)).isEqualTo(WINDOW_BYTES);
+        assertThat(peer.own().sent()).isZero();
     }
 
     /** A report: all taps up to a time are in the log up to a record. */

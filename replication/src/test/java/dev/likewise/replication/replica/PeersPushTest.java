@@ -26,12 +26,12 @@ class PeersPushTest {
             a.step(NOW, Steps.like("p", "u" + i));
         }
         log.addAll(a.reader().records(a.id, 0, Integer.MAX_VALUE));
-        peer.up(PeerView.NOTHING, 0);
+        peer.up(PeerView.NOTHING);
     }
 
     private List<Long> pushed(ReplicaSettings settings, List<StoredRecord> fresh, long end) {
         StepState step = Steps.begin(a, NOW);
-        new Peers(a.id, settings, a.reader()).push(step, peer, fresh, end);
+        new Peers(a.id, 0, settings, new Rules(), a.reader()).push(step, peer, peer.own(), fresh, end);
         return step.sends.stream()
                 .flatMap(send -> ((Message.Records) send.message()).stored().stream())
                 .map(StoredRecord::seq)

@@ -23,7 +23,7 @@ class RelayTest {
 
     private void up(ReplicaId peer, VersionVector has) {
         PeerState progress = new PeerState(peer, A);
-        progress.up(Steps.view(has), 0);
+        progress.up(Steps.view(has));
         peers.put(peer, progress);
     }
 

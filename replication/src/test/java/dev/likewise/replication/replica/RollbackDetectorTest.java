@@ -58,7 +58,8 @@ class RollbackDetectorTest {
                         at(position),
                         ForkTips.NONE,
                         Set.of(),
-                        true));
+                        true,
+                        Set.of()));
     }
 
     @Test

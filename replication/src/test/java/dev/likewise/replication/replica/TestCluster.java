@@ -52,6 +52,7 @@ final class TestCluster {
     private final TreeSet<Pair> links = new TreeSet<>();
     private final List<Message> underWay = new ArrayList<>();
     private final TreeSet<ReplicaId> unfinished = new TreeSet<>();
+    private final TreeSet<ReplicaId> frozen = new TreeSet<>();
     private final Listener listener;
     private MemberTable members = MemberTable.EMPTY;
     private long ticks;
@@ -113,6 +114,15 @@ final class TestCluster {
         peers(gone).forEach(peer -> cut(gone, peer));
         replicas.remove(gone);
         unfinished.remove(gone);
+    }
+
+    /** A replica keeps its links, but takes no messages and sends no reports, as with a failed disk. */
+    void freeze(ReplicaId at) {
+        frozen.add(at);
+    }
+
+    void thaw(ReplicaId at) {
+        frozen.remove(at);
     }
 
     void link(ReplicaId a, ReplicaId b) {
@@ -184,7 +194,9 @@ final class TestCluster {
     }
 
     void deliver(Message message) {
-        step(message.to(), input(message));
+        if (!frozen.contains(message.to())) {
+            step(message.to(), input(message));
+        }
     }
 
     private static Input input(Message message) {
@@ -197,9 +209,15 @@ final class TestCluster {
         for (long left = millis; left > 0; left -= 1_000) {
             ticks += Math.min(left, 1_000);
             for (Pair pair : List.copyOf(links)) {
-                step(pair.to(), new Input.Report(pair.from(), get(pair.from()).peerView()));
+                if (!frozen.contains(pair.from()) && !frozen.contains(pair.to())) {
+                    step(
+                            pair.to(),
+                            new Input.Report(pair.from(), get(pair.from()).peerView()));
+                }
             }
-            List.copyOf(replicas.keySet()).forEach(id -> step(id, new Input.Tick()));
+            List.copyOf(replicas.keySet()).stream()
+                    .filter(id -> !frozen.contains(id))
+                    .forEach(id -> step(id, new Input.Tick()));
         }
     }
 

@@ -8,9 +8,11 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.store.CommitDraft;
+import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
@@ -19,6 +21,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** One replica of one shard on a store in memory: a driver that commits and syncs each step before its effects. */
@@ -28,6 +31,9 @@ final class TestReplica {
 
     /** What it says of itself in reports. */
     boolean hasMetAll = true;
+
+    /** Whether its reports name no siblings, as those of a version without gateways. */
+    boolean isOldVersion;
 
     /** How many registers it has read of its store so far. */
     long registersRead;
@@ -145,8 +151,11 @@ final class TestReplica {
                 view.purged(),
                 view.includedUntil(),
                 view.pending(),
+                VersionVector.EMPTY,
+                ForkTips.NONE,
                 store.members().retired(),
-                hasMetAll);
+                hasMetAll,
+                isOldVersion ? Set.of() : view.passesTo());
     }
 
     ShardReader reader() {

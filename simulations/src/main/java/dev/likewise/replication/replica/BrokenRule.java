@@ -44,6 +44,25 @@ public enum BrokenRule {
             return true;
         }
     }),
+    /** The origin pushes to every node of another region. */
+    GATEWAY_UNUSED(new Rules() {
+        @Override
+        boolean leavesToGateway(boolean gatewayPassesOn) {
+            return false;
+        }
+    }),
+    NOTHING_PASSED_ON(new Rules() {
+        @Override
+        boolean passesOn(boolean fromAnotherRegion) {
+            return false;
+        }
+    }),
+    STUCK_GATEWAY_KEPT(new Rules() {
+        @Override
+        boolean bypasses(boolean stuck) {
+            return false;
+        }
+    }),
     GAP_SKIPPED(new Rules() {
         @Override
         boolean isNext(LogPosition applied, long seq) {

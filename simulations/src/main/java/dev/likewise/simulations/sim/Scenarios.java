@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.memory.MemoryNodeStore;
+import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
@@ -12,6 +13,7 @@ import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.Crashes.Doing;
 import dev.likewise.simulations.sim.Crashes.Point;
 import dev.likewise.simulations.sim.Simulation.Course;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,6 +61,13 @@ final class Scenarios {
                     "a newcomer joins where one post has more likes than fit into a frame",
                     chunked(2, 10_000, 2).withJoiners(1),
                     Scenarios::largePost));
+
+    /** Scenarios about the way of records from one region to another. */
+    private static final List<Scenario> GATEWAYS = List.of(new Scenario(
+            "gateway-is-paused",
+            "a record crosses once to a region of two nodes; the gateway is paused, and its sibling takes over",
+            Plan.calm(3).with(Plan.Regions.of(2)),
+            Scenarios::gatewayPaused));
 
     /** Scenarios about purged tombstones, and about likes that must not come back afterwards. */
     private static final List<Scenario> PURGES = List.of(
@@ -119,7 +128,7 @@ final class Scenarios {
                     Scenarios::lostWriters));
 
     /** All scenarios, in the order of the command line's list. */
-    static final List<Scenario> ALL = Stream.of(SNAPSHOTS, crashes().toList(), PURGES, FORKS)
+    static final List<Scenario> ALL = Stream.of(SNAPSHOTS, GATEWAYS, crashes().toList(), PURGES, FORKS)
             .flatMap(List::stream)
             .toList();
 
@@ -162,6 +171,24 @@ final class Scenarios {
         }
         requireMerged(cluster);
         cluster.converge();
+    }
+
+    /** Node 1 is the origin. Node 0 is the gateway of node 2. */
+    private static void gatewayPaused(Cluster cluster) {
+        List<ReplicaId> receivers = new ArrayList<>();
+        cluster.world.laws.observe((node, outcome) -> outcome.sends().stream()
+                .filter(send -> node.index == 1 && send.message() instanceof Message.Records)
+                .forEach(send -> receivers.add(send.to())));
+        long graceMillis = cluster.world.plan.replicas().relayGraceMillis();
+        cluster.like(1, "ann");
+        cluster.await("a gateway passes records on at once", graceMillis / 2, () -> cluster.count(2) == 1);
+        cluster.require("a record crosses to a region once", receivers.equals(List.of(cluster.world.node(0).id)));
+        cluster.run(graceMillis);
+        cluster.world.node(0).process().pause(2_000_000);
+        cluster.like(1, "bob");
+        cluster.await("a stuck gateway is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
+        cluster.converge();
+        cluster.requireCounts(2);
     }
 
     private static void sourceDies(Cluster cluster) {

@@ -192,7 +192,7 @@ final class MessageLaws {
         world.counters.add(Counter.PULLS, frame.hasPull() ? 1 : 0);
         world.counters.add(Counter.DIGESTS, frame.getDigest().getBucketsCount() > 0 ? 1 : 0);
         world.counters.add(Counter.COUNT_LANE_FRAMES, frame.hasLane() ? 1 : 0);
-        boolean periodic = frame.hasReport() || frame.hasDigest();
+        boolean periodic = frame.hasReport() || frame.hasStanding() || frame.hasDigest();
         if (quiet && !periodic && !end.isToSelf()) {
             throw new LawBroken(
                     "at rest nothing but heartbeats and digests is sent",

@@ -180,8 +180,9 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Stops the node: refuses new taps, answers the taps under way, sends its records to a peer if one is up, and
-     * closes. Blocks within the limits of the settings. A second call does nothing.
+     * Stops the node: lets its users move to its siblings, refuses new taps, answers the taps under way, sends its
+     * records to its siblings or to a peer if one is up, and closes.
+     * Blocks within the limits of the settings. A second call does nothing.
      */
     @Override
     public void close() {

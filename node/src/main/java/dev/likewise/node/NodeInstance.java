@@ -17,6 +17,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.DataHome;
 import dev.likewise.node.disk.DataWatch;
 import dev.likewise.node.disk.DiskException;
+import dev.likewise.node.disk.SiblingReceipts;
 import dev.likewise.node.disk.StoreBackups;
 import dev.likewise.node.disk.TapRecovery;
 import dev.likewise.node.engine.Engine;
@@ -72,6 +73,11 @@ final class NodeInstance implements AutoCloseable {
     /** How long taps wait for peers that neither answer nor refuse. */
     private static final long CLOCKS_MILLIS = 2_000;
 
+    /** How long a start blocks while the node catches up with its siblings. The node becomes ready later then. */
+    private static final long ARRIVAL_MILLIS = 5_000;
+
+    private static final Optional<String> LEAVING = Optional.of("the node stops");
+
     private final NodeConfig config;
     private final Optional<LocalRegions> regions;
     private final DataHome home;
@@ -79,6 +85,7 @@ final class NodeInstance implements AutoCloseable {
     private final Engine engine;
     private final PeerLinks links;
     private final SiblingLinks siblings;
+    private final SiblingReceipts receipts;
     private final Auditor auditor;
     private final TapRecovery tapRecovery;
     private final StoreBackups backups;
@@ -88,6 +95,7 @@ final class NodeInstance implements AutoCloseable {
     private final HttpBackend backend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile boolean joining;
+    private volatile boolean arriving = true;
     private volatile boolean seeksFormerLives;
     private volatile boolean serving = true;
     private volatile NodeHttp http;
@@ -130,8 +138,13 @@ final class NodeInstance implements AutoCloseable {
                 links,
                 local,
                 clock::now,
-                new SiblingLinks.Taking(() -> engine.refusal().isEmpty(), engine::answer));
+                new SiblingLinks.Taking(() -> notReady().isEmpty(), engine::answer));
         engine.holdAnswersIn(siblings::hold);
+        receipts = new SiblingReceipts(
+                home.files(), engine, clock, config.settings().store().receiptTtlMillis(), links::onLoop);
+        siblings.region().exchangeReceipts(receipts);
+        engine.whenPending(receipts::beginRound);
+        engine.arriving(true);
         engine.whenForked(links::retireForked);
         auditor = new Auditor(
                 config.settings().audit(),
@@ -260,6 +273,7 @@ final class NodeInstance implements AutoCloseable {
             LOG.warn("this node takes taps though not all peers have answered, so its clock may be wrong");
         }
         engine.open();
+        siblings.arrive(this::arrived, joining ? 0 : ARRIVAL_MILLIS);
         auditor.start();
         watch.start();
         warnings.start();
@@ -289,6 +303,16 @@ final class NodeInstance implements AutoCloseable {
         joining = false;
         LOG.info("joined: this node has what its cluster had");
         tapRecovery.start();
+    }
+
+    private void arrived() {
+        arriving = false;
+        engine.arriving(false);
+    }
+
+    /** Why this node is no home, and why balancers should avoid it. A node that leaves still takes what comes. */
+    private Optional<String> notReady() {
+        return closing.get() ? LEAVING : engine.refusal();
     }
 
     private boolean isDialled(String address) {
@@ -390,12 +414,21 @@ final class NodeInstance implements AutoCloseable {
     }
 
     private void drain() throws InterruptedException {
+        long noticeMillis = config.settings().serving().drainNoticeMillis();
+        if (siblings.areLinked() && noticeMillis > 0) {
+            // The node has said that it is not ready. Homes, balancers and clients now move to the siblings.
+            http.giveNotice(noticeMillis);
+        }
         if (!engine.drain(config.settings().serving().drainMillis())) {
             LOG.warn("Some taps are left without an answer");
         }
         http.drain();
         boolean anyPeer = links.status().stream().anyMatch(PeerStatus::isUp);
-        if (anyPeer && !engine.awaitSent(config.settings().serving().stopShipMillis())) {
+        long shipUntil = clock.ticks() + config.settings().serving().stopShipMillis();
+        if (!engine.await(siblings::haveAllRecords, shipUntil - clock.ticks())) {
+            LOG.warn("Stopping with own records that another node of this region lacks");
+        }
+        if (anyPeer && !engine.awaitSent(shipUntil - clock.ticks())) {
             LOG.warn("Stopping with own records that no peer has; they are sent after the next start");
         }
     }
@@ -411,6 +444,7 @@ final class NodeInstance implements AutoCloseable {
         backups.close();
         auditor.close();
         links.stop(LINKS_STOP_MILLIS);
+        receipts.close();
         if (http != null) {
             http.close();
         }
@@ -476,12 +510,12 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public Optional<String> notReady() {
-            return engine.refusal();
+            return NodeInstance.this.notReady();
         }
 
         @Override
         public Optional<String> notReadable() {
-            return engine.refusalOfReads();
+            return closing.get() ? LEAVING : engine.refusalOfReads();
         }
 
         @Override
@@ -491,7 +525,7 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public boolean isJoining() {
-            return joining;
+            return joining || (arriving && engine.members().hasSiblingOf(engine.self()));
         }
 
         @Override

@@ -62,6 +62,7 @@ public final class TestCluster implements AutoCloseable {
                 .with("redial-min", "20ms")
                 .with("redial-max", "200ms")
                 .with("relay-grace", "300ms")
+                .with("drain-notice", "0ms")
                 .with("stop-ship-timeout", "10s");
         String[] peers = nodes.values().stream()
                 .map(node -> "127.0.0.1:" + node.gossipAddress().getPort())

@@ -120,6 +120,7 @@ final class LocalCluster implements AutoCloseable {
                 .with("block-cache-bytes", "32MiB")
                 .with("write-buffer-bytes", "32MiB")
                 .with("wal-bytes", "64MiB")
+                .with("drain-notice", "0ms")
                 .with("stop-ship-timeout", "1s");
     }
 

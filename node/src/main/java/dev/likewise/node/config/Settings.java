@@ -639,6 +639,14 @@ public record Settings(
             int eventsFollowersMax,
 
             @Setting(
+                    name = "drain-notice",
+                    value = "2s",
+                    range = "0ms to 1h",
+                    help = "How long a node that stops says that it is not ready, and still answers. A load balancer"
+                            + " must notice within this time. Only if another node of the region is connected.")
+            long drainNoticeMillis,
+
+            @Setting(
                     name = "drain-timeout",
                     value = "10s",
                     range = "0ms to 1h",

@@ -23,6 +23,7 @@ import java.util.Optional;
  *   <li>{@code joining}: the node is empty and has not yet fetched its cluster's data, or it is a founder that has
  *       not met a peer yet; the content tells which
  *   <li>{@code former-lives}: the node began with an empty directory, and has not yet retired its former lives
+ *   <li>{@code receipts-from}: see {@link SiblingReceipts}
  *   <li>{@code starting-over}: see {@link StartOver}
  *   <li>{@code unsent}: stores set aside whose taps are still to be recovered, see {@link TapRecovery}
  *   <li>{@code set-aside/INCARNATION}: a store that was set aside, with the reason and the recovery report; a second

@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -74,6 +75,7 @@ public final class Engine implements Taps {
     private volatile Consumer<List<ShardSend>> links = sends -> {};
     private volatile Consumer<String> whenDoubted = why -> {};
     private volatile Consumer<ReplicaId> whenForked = origin -> {};
+    private volatile Runnable whenPending = () -> {};
 
     /**
      * Creates an engine that does not run yet and refuses taps.
@@ -238,6 +240,24 @@ public final class Engine implements Taps {
         whenForked = told;
     }
 
+    /**
+     * Sets what runs after each durable step of a shard that waits for a snapshot or merges one, before the messages of
+     * that step leave. Call this before {@link #start}.
+     */
+    public void whenPending(Runnable told) {
+        whenPending = told;
+    }
+
+    /** Refuses taps and reads while this node fetches what its siblings have. */
+    public void arriving(boolean still) {
+        if (still) {
+            refusals.add(
+                    Refusals.Reason.ARRIVING, "catching up: this node fetches what the other nodes of its region have");
+        } else {
+            refusals.remove(Refusals.Reason.ARRIVING);
+        }
+    }
+
     /** Ends this replica: it must not continue. Any thread; the first reason counts. */
     public void doubt(String why) {
         if (doubt.compareAndSet(null, why)) {
@@ -309,7 +329,8 @@ public final class Engine implements Taps {
         return await(() -> views.all().stream().allMatch(view -> view.unsentRecords() == 0), timeoutMillis);
     }
 
-    private boolean await(BooleanSupplier condition, long timeoutMillis) {
+    /** Waits until a condition holds; false if that took too long. */
+    public boolean await(BooleanSupplier condition, long timeoutMillis) {
         long end = clock.ticks() + timeoutMillis;
         while (!condition.getAsBoolean()) {
             if (clock.ticks() - end >= 0) {
@@ -362,6 +383,9 @@ public final class Engine implements Taps {
     private void durable(Outcome outcome) {
         int shard = outcome.view().shard();
         outcome.faults().forEach(fault -> report(shard, fault));
+        if (outcome.view().pending()) {
+            whenPending.run();
+        }
         counters.durable(outcome);
         heat.add(outcome.replies());
     }
@@ -415,6 +439,30 @@ public final class Engine implements Taps {
             now.requireWorking();
             return found;
         };
+    }
+
+    /**
+     * Works on the store beside the writers, and then syncs. So all that the work has read or written is durable. Blocks.
+     *
+     * @throws StoreException if the store fails
+     */
+    public <T> T durably(Function<EngineStore, T> work) {
+        Generation now = recovery.current();
+        now.requireWorking();
+        T result = now.read(store -> {
+            Generation.Cause cause = Generation.Cause.WRITE;
+            try {
+                T done = work.apply(store);
+                cause = Generation.Cause.SYNC;
+                store.sync();
+                return done;
+            } catch (StoreException e) {
+                now.fail(cause, e);
+                throw e;
+            }
+        });
+        now.requireWorking();
+        return result;
     }
 
     public EventLog events() {
@@ -486,11 +534,13 @@ public final class Engine implements Taps {
             STORE_FAILED,
             CLOCK_WRONG,
             STARTING,
-            JOINING
+            JOINING,
+            ARRIVING
         }
 
         /** Reasons to refuse reads, too. */
-        private static final Set<Reason> FOR_READS = EnumSet.of(Reason.STOPPING, Reason.STARTING, Reason.JOINING);
+        private static final Set<Reason> FOR_READS =
+                EnumSet.of(Reason.STOPPING, Reason.STARTING, Reason.JOINING, Reason.ARRIVING);
 
         private final Map<Reason, String> sentences = new EnumMap<>(Reason.class);
         private volatile Optional<String> forTaps = Optional.empty();

@@ -1,5 +1,7 @@
 package dev.likewise.node.engine;
 
+import com.google.protobuf.ByteString;
+import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.Receipt;
@@ -20,6 +22,13 @@ public interface EngineStore extends NodeStore {
 
     /** A committed receipt, durable or not. May block, and fails like the methods of {@link ShardReader}. */
     Optional<Receipt> receipt(String user, ReceiptKey key);
+
+    /**
+     * Up to {@code limit} committed receipts of one day, and the place of the next page. Blocks.
+     *
+     * @param from empty for the first page
+     */
+    ReceiptsPage.Builder receipts(ByteString from, int limit);
 
     /** Whether this store, after a failed write, never writes again until it is closed and opened. */
     boolean needsReopen();

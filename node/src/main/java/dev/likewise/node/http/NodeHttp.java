@@ -249,6 +249,11 @@ public final class NodeHttp implements AutoCloseable {
         return adminPort.address();
     }
 
+    /** Asks clients to leave, before {@link #drain}. Blocks; see {@link HttpServer#giveNotice}. */
+    public void giveNotice(long millis) throws InterruptedException {
+        publicPort.giveNotice(millis);
+    }
+
     /**
      * Accepts no more clients and answers the running requests. The admin port stays open, to report that the node is
      * not ready. Blocks up to the drain timeout.

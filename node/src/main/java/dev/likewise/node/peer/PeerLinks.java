@@ -285,7 +285,7 @@ public final class PeerLinks implements Retirements {
     }
 
     /** Runs work on the event loop; false if the loop has stopped. */
-    boolean onLoop(Runnable work) {
+    public boolean onLoop(Runnable work) {
         try {
             loop.execute(() -> guarded(work));
             return true;

@@ -1,5 +1,6 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.replication.proto.ForwardAnswer;
@@ -11,11 +12,15 @@ import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the {@link Region} on the links' event loop, and lets other threads use it. Safe for all threads. */
 public final class SiblingLinks implements Siblings, Region.Host {
@@ -30,6 +35,8 @@ public final class SiblingLinks implements Siblings, Region.Host {
      */
     public record Taking(BooleanSupplier serving, BiConsumer<List<Outcome.Reply>, Durability> answers) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(SiblingLinks.class);
+
     private final PeerLinks links;
     private final LocalNode node;
     private final Supplier<Now> clock;
@@ -39,6 +46,8 @@ public final class SiblingLinks implements Siblings, Region.Host {
     private volatile Homes homes = new Homes(List.of());
     private volatile List<Region.SiblingStatus> siblings = List.of();
     private volatile Consumer<Region.Visit> home = visit -> visit.reply().accept(ForwardAnswer.newBuilder());
+
+    private final CountDownLatch arrived = new CountDownLatch(1);
 
     // Event loop only.
     private boolean tickPlanned;
@@ -55,6 +64,39 @@ public final class SiblingLinks implements Siblings, Region.Host {
     /** The state machine, for {@code Gossip}. */
     public Region region() {
         return region;
+    }
+
+    /**
+     * Runs an action once this node has what its siblings have. Call this once, after the links have started.
+     *
+     * @param blockMillis how long the caller waits for that; the action may run later
+     */
+    public void arrive(Runnable action, long blockMillis) {
+        links.onLoop(() -> region.arrive(clock.get(), node.members(), inVain -> {
+            if (!inVain.isEmpty()) {
+                LOG.warn("This node serves though it may lack taps or receipts of {}: nothing more came", inVain);
+            }
+            action.run();
+            arrived.countDown();
+        }));
+        try {
+            if (!arrived.await(blockMillis, TimeUnit.MILLISECONDS) && areLinked()) {
+                LOG.info("catching up: this node fetches what the other nodes of its region have");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Whether each sibling that serves or is in sync has acknowledged all records of this node. */
+    public boolean haveAllRecords() {
+        return siblings.stream()
+                .filter(sibling -> sibling.serving() || sibling.inSync())
+                .map(sibling -> ReplicaId.parse(sibling.replica()))
+                .allMatch(sibling -> views().stream()
+                        .allMatch(view -> view.peers().containsKey(sibling)
+                                && view.peers().get(sibling).ackedSeq()
+                                        >= view.applied().seq(node.self())));
     }
 
     /** The siblings whose link is up. */

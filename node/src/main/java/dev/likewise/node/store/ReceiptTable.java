@@ -1,9 +1,12 @@
 package dev.likewise.node.store;
 
+import com.google.protobuf.ByteString;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.store.Keys.Family;
+import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.wire.ReceiptEntries;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -84,5 +87,29 @@ final class ReceiptTable {
             }
         }
         return Optional.empty();
+    }
+
+    /** Up to {@code limit} receipts of one day, beginning at the row with the key {@code from}. */
+    ReceiptsPage.Builder page(ByteString from, int limit) {
+        ReceiptsPage.Builder page = ReceiptsPage.newBuilder();
+        database.scan(
+                Family.RECEIPTS,
+                from.toByteArray(),
+                BEYOND,
+                true,
+                (row, value) -> Family.RECEIPTS.decode(row, () -> {
+                    ByteReader in = new ByteReader(row);
+                    int day = in.u32();
+                    if (page.getReceiptsCount() == limit || (page.getReceiptsCount() > 0 && day != page.getDay())) {
+                        page.setNext(ByteString.copyFrom(row));
+                        return false;
+                    }
+                    String user = in.terminatedId();
+                    ReceiptKey key = new ReceiptKey(in.u64(), in.u64());
+                    page.setDay(day)
+                            .addReceipts(ReceiptEntries.entry(Values.readReceipt(user, key, value, replicas::replica)));
+                    return true;
+                }));
+        return page;
     }
 }

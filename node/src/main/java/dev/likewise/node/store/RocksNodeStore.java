@@ -1,5 +1,6 @@
 package dev.likewise.node.store;
 
+import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
@@ -9,6 +10,7 @@ import dev.likewise.node.engine.EngineStore;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.node.store.RocksShardReader.SparseRelations;
 import dev.likewise.node.store.WritePath.StoreHealth;
+import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.NodeStore;
@@ -197,6 +199,11 @@ public final class RocksNodeStore implements EngineStore {
     @Override
     public Optional<Receipt> receipt(String user, ReceiptKey key) {
         return receipts.find(user, key);
+    }
+
+    @Override
+    public ReceiptsPage.Builder receipts(ByteString from, int limit) {
+        return receipts.page(from, limit);
     }
 
     private BatchWriter batch(int capacity) {

@@ -1,8 +1,10 @@
 package dev.likewise.node.engine;
 
+import com.google.protobuf.ByteString;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
@@ -115,6 +117,11 @@ final class ControlledStore implements EngineStore {
     @Override
     public Optional<Receipt> receipt(String user, ReceiptKey key) {
         return Optional.ofNullable(receipts.get(key));
+    }
+
+    @Override
+    public ReceiptsPage.Builder receipts(ByteString from, int limit) {
+        throw new UnsupportedOperationException("an engine under test has no siblings");
     }
 
     @Override

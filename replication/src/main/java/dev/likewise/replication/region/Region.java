@@ -2,6 +2,7 @@ package dev.likewise.replication.region;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.proto.Forward;
@@ -17,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -105,7 +108,7 @@ public final class Region {
     }
 
     /** A sibling, for as long as one link to it is up. */
-    private static final class Sibling {
+    static final class Sibling {
         final ReplicaId id;
         final Consumer<Frame> link;
         long clockOffsetMicros;
@@ -113,6 +116,9 @@ public final class Region {
         Standing said = Standing.getDefaultInstance();
         long saidAt;
         long lastVisitId;
+        long reports;
+        List<PeerView> views = List.of();
+        Optional<ReceiptExchange> receipts = Optional.empty();
         boolean inSync;
 
         /** It has let a request wait too long, and has sent no {@link Standing} since. */
@@ -140,6 +146,8 @@ public final class Region {
     /** By id, which is also the order of their deadlines. */
     private final NavigableMap<Long, Try> tries = new TreeMap<>();
 
+    private Optional<ReceiptExchange.Disk> receipts = Optional.empty();
+    private Optional<Arrival> arrival = Optional.empty();
     private long lastTryId;
     private boolean serving;
     private Homes homes = new Homes(List.of());
@@ -156,12 +164,41 @@ public final class Region {
 
     // Calls from the node.
 
+    /** Lets this node and its siblings fetch each other's receipts. Call this before the first link is up. */
+    public void exchangeReceipts(ReceiptExchange.Disk disk) {
+        receipts = Optional.of(disk);
+    }
+
+    /**
+     * Begins to wait until this node has what its siblings have, see {@link Arrival}. The host does not serve meanwhile.
+     *
+     * @param whenOver called once, with the siblings for which the node has waited in vain
+     */
+    public void arrive(Now now, Supplier<MemberTable> members, Consumer<List<ReplicaId>> whenOver) {
+        arrival = Optional.of(new Arrival(now, self, members, whenOver));
+        tick(now);
+    }
+
+    private void catchUp(Now now) {
+        for (Sibling sibling : siblings.values()) {
+            if (sibling.heard.getNumber() > 0) {
+                sibling.receipts.ifPresent(exchange -> exchange.tick(now, sibling.views));
+            }
+        }
+        if (arrival.isPresent() && arrival.get().tick(now, host.views(), siblings)) {
+            arrival = Optional.empty();
+        }
+    }
+
     /** Takes a durable step of one shard, before its messages are sent. {@link Host#answer} follows for its taps. */
     public void durable(Now now, Outcome outcome) {
         Acks acks = shards.get(outcome.view().shard());
         LogPosition end = outcome.view().applied().of(self);
         if (!siblings.isEmpty()) {
             acks.ended(end, now.ticks());
+        }
+        for (Sibling sibling : siblings.values()) {
+            sibling.receipts.ifPresent(exchange -> exchange.storeIfApplied(now));
         }
         if (outcome.replies().isEmpty()) {
             return;
@@ -217,6 +254,7 @@ public final class Region {
 
     /** Ends the waits whose time is over, and tells the siblings what has changed. */
     public void tick(Now now) {
+        catchUp(now);
         shards.forEach(acks -> acks.release(now.ticks()));
         List<Try> late = new ArrayList<>();
         while (!tries.isEmpty()
@@ -283,7 +321,9 @@ public final class Region {
     /** A link is up. {@code views} are the peer's shards, by number. */
     public void up(Now now, ReplicaId peer, Consumer<Frame> link, List<PeerView> views) {
         if (peer.isSiblingOf(self)) {
-            siblings.put(peer, new Sibling(peer, link));
+            Sibling sibling = new Sibling(peer, link);
+            sibling.receipts = receipts.map(disk -> new ReceiptExchange(self, peer, link, host::views, disk));
+            siblings.put(peer, sibling);
             reported(now, peer, views, 0);
         }
     }
@@ -295,6 +335,8 @@ public final class Region {
             return;
         }
         sibling.clockOffsetMicros = clockOffsetMicros;
+        sibling.views = views;
+        sibling.reports++;
         for (ShardView own : host.views()) {
             shards.get(own.shard()).ended(own.applied().of(self), now.ticks());
             PeerView view = views.get(own.shard());
@@ -345,6 +387,10 @@ public final class Region {
         }
         if (frame.hasForward()) {
             visit(now, sibling, frame.getForward());
+        } else if (frame.hasReceiptsPull()) {
+            sibling.receipts.ifPresent(exchange -> exchange.serve(frame.getReceiptsPull()));
+        } else if (frame.hasReceiptsPage()) {
+            sibling.receipts.ifPresent(exchange -> exchange.received(now, frame.getReceiptsPage()));
         } else if (frame.hasForwardAnswer()) {
             answered(now, sibling, frame.getForwardAnswer());
         } else if (frame.getStanding().getNumber() > sibling.heard.getNumber()) {

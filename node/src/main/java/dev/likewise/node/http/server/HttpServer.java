@@ -63,6 +63,9 @@ public final class HttpServer implements AutoCloseable {
     /** Divides the idle time when connections run short. By default the result is still above nginx's minute. */
     private static final int CROWDED_IDLE_DIVISOR = 8;
 
+    /** The time for the request of a client that has connected just before the port closed. */
+    private static final long LAST_REQUEST_MILLIS = 250;
+
     private record DatedHeaders(long second, HeaderBlock headers) {}
 
     private final EventLoops loops;
@@ -75,6 +78,7 @@ public final class HttpServer implements AutoCloseable {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel listening;
     private volatile DatedHeaders dated;
+    private volatile boolean leaving;
     private volatile boolean draining;
 
     /**
@@ -180,6 +184,10 @@ public final class HttpServer implements AutoCloseable {
         return dispatcher.limits();
     }
 
+    boolean isLeaving() {
+        return leaving;
+    }
+
     boolean isDraining() {
         return draining;
     }
@@ -204,6 +212,19 @@ public final class HttpServer implements AutoCloseable {
             dated = known;
         }
         return known.headers;
+    }
+
+    /**
+     * Serves for this long with {@code Connection: close} in each answer, and then closes the port. Blocks.
+     *
+     * <p>HTTP/1.1 has no safe way to close an idle connection: a request may be on its way, and its client cannot tell
+     * whether it was taken. So connections that are in use end behind an answer, before {@link #drain} closes the rest.
+     */
+    public void giveNotice(long millis) throws InterruptedException {
+        leaving = true;
+        listening.closeFuture().await(millis);
+        listening.close().awaitUninterruptibly();
+        connections.newCloseFuture().await(LAST_REQUEST_MILLIS);
     }
 
     /**

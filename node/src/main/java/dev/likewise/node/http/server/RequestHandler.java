@@ -220,7 +220,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 stream.end();
             }
         } else {
-            if (exchange.last || (ending && open.isEmpty())) {
+            if (exchange.last || ((ending || server.isLeaving()) && open.isEmpty())) {
                 finish();
                 CLOSE.addTo(headers);
             } else if (http10) {

@@ -1,0 +1,270 @@
+package dev.likewise.replication.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.Member;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.Ack;
+import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.proto.ReceiptsPage;
+import dev.likewise.replication.proto.ReceiptsPull;
+import dev.likewise.replication.proto.Standing;
+import dev.likewise.replication.replica.Now;
+import dev.likewise.replication.replica.Outcome;
+import dev.likewise.replication.replica.PeerView;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.wire.Frames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node that starts beside a sibling: what it fetches, and when it may serve. The test plays sibling and disk. */
+class ArrivalTest {
+    private static final ReplicaId SELF = ReplicaId.parse("eu/a/2");
+    private static final ReplicaId FORMER = ReplicaId.parse("eu/a/1");
+    private static final ReplicaId SIBLING = ReplicaId.parse("eu/b/1");
+    private static final VersionVector NOTHING = VersionVector.EMPTY;
+
+    private final Surroundings node = new Surroundings();
+    private final Region region = new Region(Region.Settings.STANDARD, SELF, 1, node);
+    private final List<Frame> sent = new ArrayList<>();
+    private long millis;
+    private long standings;
+
+    /** The siblings that were awaited in vain; null while the node waits. */
+    private List<ReplicaId> over;
+
+    @BeforeEach
+    void start() {
+        region.exchangeReceipts(node);
+        region.arrive(now(), () -> MemberTable.EMPTY.with(SIBLING, Member.UNKNOWN), inVain -> over = inVain);
+    }
+
+    private Now now() {
+        return new Now(1_800_000_000_000_000L + 1_000 * millis, millis);
+    }
+
+    private void pass(long time) {
+        millis += time;
+        region.tick(now());
+    }
+
+    private static VersionVector upTo(ReplicaId origin, long seq) {
+        return NOTHING.with(origin, new LogPosition(seq, seq));
+    }
+
+    private static List<PeerView> report(VersionVector applied) {
+        return List.of(new PeerView(applied, NOTHING, HybridTimestamp.ZERO));
+    }
+
+    private void link(VersionVector applied, boolean youLag) {
+        region.up(now(), SIBLING, sent::add, report(applied));
+        standing(youLag);
+    }
+
+    /** The sibling does not serve, as when both start together. */
+    private void standing(boolean youLag) {
+        region.received(
+                now(),
+                SIBLING,
+                Frame.newBuilder()
+                        .setStanding(
+                                Standing.newBuilder().setNumber(++standings).setYouLag(youLag))
+                        .build());
+        pass(1);
+    }
+
+    private List<ReceiptsPull> pulls() {
+        return sent.stream()
+                .filter(Frame::hasReceiptsPull)
+                .map(Frame::getReceiptsPull)
+                .toList();
+    }
+
+    private List<String> asked() {
+        return pulls().stream().map(pull -> pull.getFrom().toStringUtf8()).toList();
+    }
+
+    private void answer(int pull, String next, VersionVector applied) {
+        ReceiptsPage.Builder page = ReceiptsPage.newBuilder()
+                .setId(pulls().get(pull).getId())
+                .setNext(ByteString.copyFromUtf8(next))
+                .addApplied(Ack.newBuilder().addAllApplied(Frames.positions(applied)));
+        region.received(now(), SIBLING, Frame.newBuilder().setReceiptsPage(page).build());
+        pass(1);
+    }
+
+    @Test
+    void itWaitsForTheLastPageAndAsksAgainForALostOne() {
+        link(NOTHING, false);
+        answer(0, "second", NOTHING);
+        pass(ReceiptExchange.RETRY_MILLIS);
+        assertThat(asked()).containsExactly("", "second", "second");
+        assertThat(over).isNull();
+        answer(1, "", NOTHING);
+        assertThat(over).isEmpty();
+    }
+
+    @Test
+    void itWaitsForTheRecordsOfItsFormerLife() {
+        node.complete = true;
+        link(upTo(FORMER, 5), false);
+        assertThat(over).isNull();
+        node.applied = upTo(FORMER, 5);
+        pass(1);
+        assertThat(over).isEmpty();
+        assertThat(asked()).isEmpty();
+    }
+
+    @Test
+    void itWaitsWhileTheSiblingSaysThatItLags() {
+        node.complete = true;
+        link(NOTHING, true);
+        assertThat(over).isNull();
+        standing(false);
+        assertThat(over).isEmpty();
+    }
+
+    @Test
+    void aReceiptIsNotStoredBeforeItsTap() {
+        link(NOTHING, false);
+        answer(0, "", upTo(SIBLING, 3));
+        assertThat(node.complete).isFalse();
+        node.applied = upTo(SIBLING, 3);
+        pass(1);
+        assertThat(node.complete).isTrue();
+    }
+
+    @Test
+    void theSiblingIsAskedWhenItHasTheRecordsThatASnapshotSkipped() {
+        node.applied = upTo(FORMER, 5);
+        link(upTo(FORMER, 4), false);
+        assertThat(asked()).isEmpty();
+        region.reported(now(), SIBLING, report(upTo(FORMER, 5)), 0);
+        pass(1);
+        assertThat(asked()).containsExactly("");
+    }
+
+    @Test
+    void aSnapshotMakesTheFetchBeginAgain() {
+        link(NOTHING, false);
+        answer(0, "second", NOTHING);
+        node.round++;
+        pass(1);
+        answer(1, "", NOTHING);
+        assertThat(asked()).containsExactly("", "second", "");
+        assertThat(node.complete).isFalse();
+    }
+
+    @Test
+    void itGivesItsReceiptsWhileItWaits() {
+        link(NOTHING, true);
+        region.received(
+                now(),
+                SIBLING,
+                Frame.newBuilder()
+                        .setReceiptsPull(ReceiptsPull.newBuilder().setId(7))
+                        .build());
+        assertThat(sent).anyMatch(frame -> frame.getReceiptsPage().getId() == 7);
+    }
+
+    @Test
+    void aDeadSiblingCostsAMoment() {
+        pass(Arrival.LINK_WAIT_MILLIS - 1);
+        assertThat(over).isNull();
+        pass(1);
+        assertThat(over).isEmpty();
+    }
+
+    @Test
+    void anOlderVersionIsNotAskedForReceipts() {
+        region.up(now(), SIBLING, sent::add, report(NOTHING));
+        pass(1);
+        assertThat(over).isNull();
+        region.reported(now(), SIBLING, report(NOTHING), 0);
+        pass(1);
+        assertThat(over).isEmpty();
+        assertThat(asked()).isEmpty();
+    }
+
+    @Test
+    void aSiblingThatJoinsIsNotAwaited() {
+        region.up(
+                now(),
+                SIBLING,
+                sent::add,
+                List.of(new PeerView(NOTHING, NOTHING, HybridTimestamp.ZERO, true, Set.of(), true)));
+        standing(true);
+        assertThat(over).isEmpty();
+    }
+
+    @Test
+    void itGivesUpOnlyWhenNothingMoreComes() {
+        link(NOTHING, false);
+        pass(Arrival.PATIENCE_MILLIS - 10);
+        answer(0, "second", NOTHING);
+        pass(Arrival.PATIENCE_MILLIS - 1);
+        assertThat(over).isNull();
+        pass(1);
+        assertThat(over).containsExactly(SIBLING);
+    }
+
+    private static final class Surroundings implements Region.Host, ReceiptExchange.Disk {
+        VersionVector applied = NOTHING;
+        long round;
+        boolean complete;
+
+        @Override
+        public long round() {
+            return round;
+        }
+
+        @Override
+        public boolean hasAllOf(ReplicaId sibling) {
+            return complete;
+        }
+
+        @Override
+        public void read(ByteString from, Consumer<Optional<ReceiptsPage>> done) {
+            done.accept(Optional.of(ReceiptsPage.getDefaultInstance()));
+        }
+
+        @Override
+        public void write(ReplicaId sibling, long ofRound, ReceiptsPage page, Consumer<Boolean> done) {
+            complete = ofRound == round && page.getNext().isEmpty();
+            done.accept(true);
+        }
+
+        @Override
+        public boolean isServing() {
+            return false;
+        }
+
+        @Override
+        public List<ShardView> views() {
+            return List.of(new ShardView(0, applied, NOTHING, HybridTimestamp.ZERO, HybridTimestamp.ZERO, Map.of(), 0));
+        }
+
+        @Override
+        public void answer(List<Outcome.Reply> replies, Durability durability) {}
+
+        @Override
+        public void serve(Region.Visit visit) {}
+
+        @Override
+        public void changed(Homes homes, List<Region.SiblingStatus> siblings) {}
+
+        @Override
+        public void count(Region.Forwarded outcome) {}
+    }
+}

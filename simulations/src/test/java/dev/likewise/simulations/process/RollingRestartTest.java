@@ -1,0 +1,215 @@
+package dev.likewise.simulations.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Restarts all six nodes of three regions under load, one node of each region at a time. No request fails, each answer
+ * is right, and the counts are exact.
+ *
+ * <p>With {@code -Dupgrade.from=CHECKOUT} the nodes first run the version that is built there. A version without homes
+ * knows only its own keys, and closes idle connections without notice. So the clients then do what the operator of such
+ * a version must do: they use one node of a region, and leave it before it stops.
+ */
+class RollingRestartTest {
+    private static final String OLD = System.getProperty("upgrade.from", "");
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final List<String> REGIONS = List.of("us", "eu", "ap");
+    private static final int ANY_NODE = -1;
+
+    /** Six JVMs share the machine, and none lives long enough for the second compiler. */
+    private static final String QUICK = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1";
+
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicLong likes = new AtomicLong();
+    private volatile int pinned = OLD.isEmpty() ? ANY_NODE : 1;
+    private volatile boolean over;
+
+    @TempDir
+    Path home;
+
+    @AfterEach
+    void end() throws InterruptedException {
+        over = true;
+        threads.shutdownNow();
+        for (NodeProcess node : nodes) {
+            node.kill();
+        }
+    }
+
+    @Test
+    void noRequestFailsAndTheCountsAreExact() throws Exception {
+        startCluster();
+        for (int region = 0; region < REGIONS.size(); region++) {
+            List<URI> urls = nodes.subList(2 * region, 2 * region + 2).stream()
+                    .map(node -> URI.create(node.url()))
+                    .toList();
+            for (int client = 0; client < 4; client++) {
+                loads.add(new Load("c" + loads.size(), new StrictClient(urls, client % 2, client >= 2)));
+            }
+        }
+        loads.forEach(load -> load.running = threads.submit(load));
+        for (int wave = 0; wave < 2; wave++) {
+            pinned = OLD.isEmpty() ? ANY_NODE : 1 - wave;
+            awaitProgress();
+            restart(List.of(nodes.get(wave), nodes.get(2 + wave), nodes.get(4 + wave)));
+        }
+        pinned = ANY_NODE;
+        awaitProgress();
+        for (String region : REGIONS) {
+            // In an upgrade, the first node can fetch its sibling's old receipts only now.
+            await().atMost(PATIENCE).until(() -> Files.exists(home.resolve("data-" + region + "-1/receipts-from")));
+        }
+        over = true;
+        for (Load load : loads) {
+            load.running.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        }
+
+        LikeClient reader = new LikeClient();
+        for (NodeProcess node : nodes) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(reader.count(node.url(), "p")).contains(likes.get()));
+            assertThat(node.printed()).doesNotContain("Stopping with own records", "left without an answer");
+        }
+        System.out.println(loads.stream().mapToInt(load -> load.users.get()).sum() + " users, " + likes + " likes");
+    }
+
+    private void startCluster() {
+        for (String region : REGIONS) {
+            for (String name : List.of(region + "-1", region + "-2")) {
+                nodes.add(new NodeProcess(home, region, name)
+                        .with("--shards=4", "--heartbeat=250ms", "--link-timeout=30s"));
+            }
+        }
+        for (NodeProcess node : nodes) {
+            if (OLD.isEmpty()) {
+                useThisVersion(node);
+            } else {
+                // Drops the words that would start this version.
+                node.under(
+                        "env",
+                        QUICK,
+                        "LIKEWISE_NO_BUILD=1",
+                        "sh",
+                        "-c",
+                        "until [ \"$1\" = node ]; do shift; done; exec \"$0\" \"$@\"",
+                        OLD + "/likewise");
+            }
+            node.start(nodes);
+        }
+        nodes.forEach(NodeProcess::awaitReady);
+    }
+
+    /** The timeouts are long, because a busy machine must not look like a dead sibling here. */
+    private static void useThisVersion(NodeProcess node) {
+        node.under("env", QUICK, "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
+    }
+
+    private void restart(List<NodeProcess> wave) throws Exception {
+        List<Future<?>> restarts = new ArrayList<>();
+        for (NodeProcess node : wave) {
+            restarts.add(threads.submit(() -> {
+                node.stop();
+                useThisVersion(node);
+                node.start(nodes);
+                node.awaitReady();
+                return null;
+            }));
+        }
+        for (Future<?> restart : restarts) {
+            restart.get();
+        }
+    }
+
+    /** Waits until each client has served some more users, and throws the failure of a client. */
+    private void awaitProgress() throws Exception {
+        Map<Load, Integer> before = loads.stream().collect(Collectors.toMap(load -> load, load -> load.users.get()));
+        for (Load load : loads) {
+            await().atMost(PATIENCE).until(() -> load.running.isDone() || load.users.get() >= before.get(load) + 3);
+            if (load.running.isDone()) {
+                load.running.get();
+            }
+        }
+    }
+
+    /** One client. Each of its users likes the post; every second one unlikes it and repeats the like's key. */
+    private final class Load implements Callable<Void> {
+        private final String name;
+        private final StrictClient client;
+        private final AtomicInteger users = new AtomicInteger();
+        private Future<?> running;
+
+        Load(String name, StrictClient client) {
+            this.name = name;
+            this.client = client;
+        }
+
+        @Override
+        public Void call() throws Exception {
+            try (client) {
+                while (!over) {
+                    int node = pinned;
+                    if (node != ANY_NODE) {
+                        client.moveTo(node);
+                    }
+                    tap(name + "-" + users, users.get() % 2 == 1);
+                    users.incrementAndGet();
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+                }
+                // The first key is older than all restarts.
+                repeatKey(name + "-0");
+            }
+            return null;
+        }
+
+        private void tap(String user, boolean staysLiked) throws Exception {
+            expect(201, "POST", "/v1/posts/p/likes?user=" + user, "k");
+            if (staysLiked) {
+                likes.incrementAndGet();
+            } else {
+                expect(200, "DELETE", "/v1/posts/p/likes?user=" + user, "");
+                repeatKey(user);
+            }
+            assertThat(expect(200, "GET", "/v1/me/liked?posts=p&user=" + user, "")
+                            .body())
+                    .as(user)
+                    .contains("\"p\":" + staysLiked);
+        }
+
+        private void repeatKey(String user) throws Exception {
+            assertThat(expect(201, "POST", "/v1/posts/p/likes?user=" + user, "k")
+                            .headers())
+                    .as(user)
+                    .containsEntry("idempotent-replayed", "true");
+        }
+
+        private StrictClient.Answer expect(int status, String method, String path, String key) throws Exception {
+            StrictClient.Answer answer = client.send(method, path, key);
+            assertThat(answer.status()).as("%s %s: %s", method, path, answer).isEqualTo(status);
+            return answer;
+        }
+    }
+}

@@ -2072,7 +2072,7 @@ components:
             type: integer
     Status:
       type: object
-      required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, unsent_records, pending_shards, tombstones, audit]
+      required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, acks, durability, siblings, unsent_records, pending_shards, tombstones, audit]
       properties:
         cluster:
           type: string
@@ -2119,6 +2119,19 @@ components:
           $ref: "#/components/schemas/LinkStates"
         members:
           $ref: "#/components/schemas/MemberStates"
+        acks:
+          description: the setting of this node
+          type: string
+          enum: [region, node]
+        durability:
+          description: what a tap that this node writes now can expect; `region` needs `acks region` and a sibling in sync
+          type: string
+          enum: [region, node]
+        siblings:
+          description: the other nodes of this region whose link is up
+          type: array
+          items:
+            $ref: "#/components/schemas/Sibling"
         unsent_records:
           description: own records that no peer is known to have
           type: integer
@@ -2129,6 +2142,18 @@ components:
           $ref: "#/components/schemas/Tombstones"
         audit:
           $ref: "#/components/schemas/AuditState"
+    Sibling:
+      type: object
+      required: [replica, serving, in_sync]
+      properties:
+        replica:
+          type: string
+        serving:
+          description: whether it takes taps as the home of users
+          type: boolean
+        in_sync:
+          description: whether it has all records of this node that are older than `acks-timeout`
+          type: boolean
     Peer:
       type: object
       required: [replica, region, address, state, reason, dialled, lag_records, lag_seconds, round_trip_us, clock_offset_us, bytes_in, bytes_out]

@@ -89,7 +89,7 @@ public final class CountCommand extends ClientCommand {
             if (!all) {
                 return Optional.empty();
             }
-            // One silent node makes its whole region count as behind, although this node still reaches the siblings.
+            // A region is behind even if only the taps of one of its nodes are missing.
             String why = node.linkedRegions().containsAll(behind)
                     ? "this node lacks the recent taps of a node in "
                     : "this node is joining or cut off: it hears nothing of ";

@@ -9,14 +9,17 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.replication.region.Region.SiblingStatus;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,15 +28,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code likewise status}. */
 @Command(
         name = "status",
-        description = "Shows a node on one screen: readiness, age of counts, links and audit results. With"
-                + " several --admin it shows one line per node. Exit code 0 if all are ready, else 1; 3 if"
-                + " none is reached.",
+        description = "Shows a node and its region on one screen: readiness, which nodes serve and are in sync, whether"
+                + " taps are on two disks, age of counts, links and audit results. With several --admin it shows one"
+                + " line per node and one per region. Exit code 0 if all given nodes are ready, else 1; 3 if none is"
+                + " reached.",
         footer = {
             "",
             "Commit and sync times, disk space and live sockets appear if the node serves /metrics.",
@@ -45,11 +50,20 @@ import picocli.CommandLine.Command;
         })
 public final class StatusCommand extends ClientCommand {
     private static final double MILLIS = 1000;
+    /** Peers report once a second, so older counts wait for a member. */
+    private static final int FRESH_SECONDS = 5;
+
     private static final String COMMIT = "likewise_commit_duration_seconds";
     private static final String SYNC = "likewise_sync_duration_seconds";
     private static final String LOG = "likewise_log_bytes";
     private static final String DISK_FREE = "likewise_disk_free_bytes";
     private static final String SOCKETS = "likewise_live_sockets";
+
+    /** Which node speaks for its region: of the nodes that take taps, the one whose taps are least safe. */
+    private static final Comparator<Seen> LEAST_SAFE = Comparator.comparing(
+                    (Seen seen) -> !seen.status().ready())
+            .thenComparing(Seen::hasTwoDisks)
+            .thenComparing(Seen::siblingsInSync);
 
     /**
      * The answers of one node.
@@ -81,18 +95,47 @@ public final class StatusCommand extends ClientCommand {
         }
 
         /**
-         * The members that hold back the counts. News of other members arrives through a third node. A region with a
-         * living node is not behind, but its dead node holds back the time of the counts.
+         * The members that hold back the counts. News of other members arrives through a third node. A region is not
+         * behind while its other nodes deliver, but the time of the counts stands still.
          */
         List<String> waitedFor() {
+            Instant now = status().startedAt().plusMillis(status().uptimeMillis());
+            boolean standStill = status().asOf().plusSeconds(FRESH_SECONDS).isBefore(now);
             return away.stream()
                     .filter(member -> status().behind().contains(member.region())
                             || status().replica().startsWith(member.region() + "/")
-                            || peers().stream()
-                                    .anyMatch(
-                                            peer -> peer.isUp() && peer.region().equals(member.region())))
+                            || (standStill && isLinked(member.region(), peers())))
                     .map(MemberStatus::replica)
                     .toList();
+        }
+
+        /** A node of an older version does not report its siblings. */
+        boolean knowsSiblings() {
+            return !status().acks().isEmpty();
+        }
+
+        List<MemberStatus> siblingsAway() {
+            return away.stream()
+                    .filter(member -> member.region().equals(status().region()))
+                    .toList();
+        }
+
+        /** Counts names, because a node that lost its disk is two members until the former one is retired. */
+        long nodesInRegion() {
+            Set<String> nodes = new HashSet<>(Set.of(status().node()));
+            siblingsAway().forEach(member -> nodes.add(member.node()));
+            status().siblings()
+                    .forEach(sibling ->
+                            nodes.add(ReplicaId.parse(sibling.replica()).node()));
+            return nodes.size();
+        }
+
+        long siblingsInSync() {
+            return status().siblings().stream().filter(SiblingStatus::inSync).count();
+        }
+
+        boolean hasTwoDisks() {
+            return status().durability().equals("region");
         }
 
         Map<String, Object> json() {
@@ -122,6 +165,7 @@ public final class StatusCommand extends ClientCommand {
         List<Unreachable> unreachable = new ArrayList<>();
         Map<String, URI> waitedFor = new LinkedHashMap<>();
         Set<String> reached = new HashSet<>();
+        Map<String, Seen> regions = new LinkedHashMap<>();
         boolean ready = true;
         for (AdminClient node : nodes) {
             try {
@@ -138,6 +182,9 @@ public final class StatusCommand extends ClientCommand {
                                 ? "none"
                                 : Text.count(status.audit().driftPosts(), "post"));
                 json.add(seen.json());
+                if (seen.knowsSiblings()) {
+                    regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
+                }
                 reached.add(status.replica());
                 seen.waitedFor().forEach(member -> waitedFor.putIfAbsent(member, node.url()));
             } catch (Unreachable e) {
@@ -153,6 +200,9 @@ public final class StatusCommand extends ClientCommand {
             output.json(Map.of("nodes", json));
         } else {
             output.table(table);
+            regions.values()
+                    .forEach(seen -> output.line(Text.printable(
+                            "region " + region(seen) + " (says " + seen.status().node() + ")")));
         }
         // A node that answers here is not lost; only its link to another node is.
         waitedFor.keySet().removeAll(reached);
@@ -188,6 +238,9 @@ public final class StatusCommand extends ClientCommand {
         Table table = new Table("", "");
         status.warnings().forEach(warning -> table.row("warning", warning));
         table.row("up", Text.span(status.uptimeMillis()) + ", since " + JsonText.time(status.startedAt()));
+        if (seen.knowsSiblings()) {
+            addRegion(table, seen);
+        }
         table.row("counts", counts(status, seen.peers()));
         // A member without a link is still a member: others keep what it lacks and do not purge.
         int away = seen.away().size();
@@ -212,11 +265,49 @@ public final class StatusCommand extends ClientCommand {
         return table;
     }
 
+    private static void addRegion(Table table, Seen seen) {
+        table.row("region", region(seen));
+        for (SiblingStatus sibling : seen.status().siblings()) {
+            table.row(
+                    "sibling",
+                    sibling.replica()
+                            + (sibling.serving() ? " serving" : " not serving")
+                            + (sibling.inSync() ? ", in sync" : ", not in sync"));
+        }
+        seen.siblingsAway().forEach(member -> table.row("sibling", member.replica() + " away"));
+    }
+
+    /** {@code us: 2 of 2 nodes serving, 1 sibling in sync; taps are on two disks}. */
+    private static String region(Seen seen) {
+        NodeStatus status = seen.status();
+        long nodes = seen.nodesInRegion();
+        long serving = status.siblings().stream().filter(SiblingStatus::serving).count() + (status.ready() ? 1 : 0);
+        String line = status.region() + ": " + serving + " of " + Text.count(nodes, "node") + " serving"
+                + (nodes == 1 ? "" : ", " + Text.count(seen.siblingsInSync(), "sibling") + " in sync");
+        if (!status.ready()) {
+            // Only a node that writes taps knows how safe they are.
+            return line;
+        }
+        return line + "; taps are on " + (seen.hasTwoDisks() ? "two disks" : "one disk")
+                + (status.acks().equals("node") ? ", by the setting acks node" : "");
+    }
+
+    /** A region is behind even if only the taps of one of its nodes are missing. */
+    private static String silent(String region, List<PeerStatus> peers) {
+        return isLinked(region, peers) ? "a node of " + region : region;
+    }
+
+    private static boolean isLinked(String region, List<PeerStatus> peers) {
+        return peers.stream().anyMatch(peer -> peer.isUp() && peer.region().equals(region));
+    }
+
     private static String counts(NodeStatus status, List<PeerStatus> peers) {
         String lag = status.lagMillis().entrySet().stream()
                 .map(region -> region.getKey() + " " + Text.grouped(region.getValue()) + " ms")
                 .collect(Collectors.joining(", "));
-        String behind = status.behind().isEmpty() ? "" : "; nothing heard of " + String.join(", ", status.behind());
+        List<String> silent =
+                status.behind().stream().map(region -> silent(region, peers)).toList();
+        String behind = silent.isEmpty() ? "" : "; nothing heard of " + String.join(", ", silent);
         long strangers = peers.stream().filter(peer -> !peer.isMet()).count();
         String unmet =
                 strangers == 0 ? "" : "; " + Text.count(strangers, "peer") + " never met, whose likes are not in them";

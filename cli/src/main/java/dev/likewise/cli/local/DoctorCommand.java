@@ -8,6 +8,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.disk.DataInspection;
 import dev.likewise.node.disk.DataInspection.Mark;
 import java.nio.file.Path;
@@ -95,15 +96,26 @@ public final class DoctorCommand extends ClientCommand {
     private static List<Finding> warnings(AdminClient node) {
         String check = "node " + node.url().getAuthority();
         try {
-            List<String> warnings = node.status().value().warnings();
-            return warnings.isEmpty()
-                    ? List.of(Finding.ok(check, "warns of nothing"))
-                    : warnings.stream()
-                            .map(warning -> Finding.wrong(check, warning, ""))
-                            .toList();
+            NodeStatus status = node.status().value();
+            List<Finding> findings = new ArrayList<>();
+            status.warnings().forEach(warning -> findings.add(Finding.wrong(check, warning, "")));
+            if (!status.durability().equals(status.acks()) && hasSibling(node, status)) {
+                findings.add(Finding.wrong(
+                        check,
+                        "no other node of " + status.region() + " is in sync, so taps are on one disk",
+                        "see which one is missing with 'likewise status'"));
+            }
+            return findings.isEmpty() ? List.of(Finding.ok(check, "warns of nothing")) : findings;
         } catch (Failure e) {
             return List.of(Finding.wrong(check, e.getMessage(), ""));
         }
+    }
+
+    private static boolean hasSibling(AdminClient node, NodeStatus status) {
+        return node.members().stream()
+                .anyMatch(member -> !member.retired()
+                        && member.region().equals(status.region())
+                        && !member.node().equals(status.node()));
     }
 
     private static void print(Output output, List<Finding> findings, boolean well) {

@@ -152,9 +152,15 @@ final class LocalCluster implements AutoCloseable {
         List<LocalNode> all = nodes();
         return all.stream()
                 .allMatch(node -> node.node().view().peers().stream()
-                                .filter(PeerStatus::isUp)
-                                .count()
-                        >= all.size() - 1);
+                                        .filter(PeerStatus::isUp)
+                                        .count()
+                                >= all.size() - 1
+                        && hasItsSiblings(node.node()));
+    }
+
+    /** Until then the first taps would be on one disk only. */
+    private static boolean hasItsSiblings(Node node) {
+        return node.view().region().siblings().stream().allMatch(sibling -> sibling.serving() && sibling.inSync());
     }
 
     /** In the order of their ports. */

@@ -50,6 +50,7 @@ public class StatusCommandTest {
 
     private final FakeNode us = new FakeNode("us");
     private volatile Reply status = Reply.json(STATUS.formatted("true", "", 0));
+    private volatile String members = MEMBERS;
     private volatile Reply metrics = Reply.problem(404, "no such path");
     private volatile Reply top = Reply.json(
             "{\"posts\":[{\"post\":\"p1\",\"taps_per_second\":1250.04},{\"post\":\"p\\u001b2\",\"taps_per_second\":3}],"
@@ -70,7 +71,7 @@ public class StatusCommandTest {
         return switch (request.path()) {
             case "/v1/admin/status" -> status;
             case "/v1/admin/peers" -> Reply.json(PEERS);
-            case "/v1/admin/members" -> Reply.json(MEMBERS);
+            case "/v1/admin/members" -> Reply.json(members);
             case "/v1/admin/top" -> top;
             case "/metrics" -> metrics;
             default -> Reply.problem(404, "no such path");
@@ -106,6 +107,55 @@ public class StatusCommandTest {
                         "audit       no drift, checked 2026-11-30T20:01:00.000Z");
     }
 
+    /** The status of us-1, which has a link to us-2. */
+    private static Reply withSibling(String acks, String durability, boolean serving, boolean inSync) {
+        String region = """
+                "acks":"%s","durability":"%s","siblings":[{"replica":"us/us-2/0e","serving":%b,"in_sync":%b}],
+                """.formatted(acks, durability, serving, inSync);
+        return Reply.json(STATUS.formatted("true", "", 0).replace("\"shards\"", region + "\"shards\""));
+    }
+
+    @Test
+    void oneNodeShowsItsWholeRegion() {
+        members = MEMBERS.replace("ap-1", "us-3").replace("\"ap", "\"us");
+        status = withSibling("region", "region", true, true);
+        assertThat(run("status").lines())
+                .containsSequence(
+                        "region      us: 2 of 3 nodes serving, 1 sibling in sync; taps are on two disks",
+                        "sibling     us/us-2/0e serving, in sync",
+                        "sibling     us/us-3/0d away");
+
+        status = withSibling("region", "node", false, false);
+        assertThat(run("status").lines())
+                .containsSequence(
+                        "region      us: 1 of 3 nodes serving, 0 siblings in sync; taps are on one disk",
+                        "sibling     us/us-2/0e not serving, not in sync");
+    }
+
+    @Test
+    void theLeastSafeNodeSpeaksForItsRegion() {
+        us.answeringOnce(withSibling("region", "region", true, true));
+        status = withSibling("node", "node", true, true);
+
+        assertThat(run("status", "--admin", us.url(), "--admin", us.url()).lines())
+                .hasSize(4)
+                .endsWith("region us: 2 of 2 nodes serving, 1 sibling in sync; taps are on one disk, by the setting"
+                        + " acks node (says us-1)");
+    }
+
+    @Test
+    void aRegionWithALinkIsNotSilentAsAWhole() {
+        status = Reply.json(STATUS.formatted("true", "", 0).replace("[\"ap\"]", "[\"ap\",\"eu\"]"));
+
+        assertThat(run("status").out()).contains("nothing heard of ap, a node of eu;");
+    }
+
+    @Test
+    void aNodeWithoutALinkIsNotWaitedForWhileTheCountsAreFresh() {
+        members = MEMBERS.replace("ap-1", "eu-2").replace("\"ap", "\"eu");
+        assertThat(run("status").err()).isEmpty();
+    }
+
     @Test
     void whoIsWaitedForIsNamedOnceWithTheWholeCommandThatEndsIt() {
         String hint = "likewise: counts wait for ap/ap-1/0d, which is away, so likes may be missing: if it is only"
@@ -120,6 +170,7 @@ public class StatusCommandTest {
 
     @Test
     void deadNodeIsWaitedForAlthoughItsRegionIsNotBehind() {
+        status = Reply.json(STATUS.formatted("true", "", 0).replace("20:03:11", "20:03:01"));
         us.answering(request -> request.path().equals("/v1/admin/members")
                 ? Reply.json(MEMBERS.replace("ap-1", "eu-2").replace("\"ap", "\"eu"))
                 : answer(request));

@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.replication.region.Region.SiblingStatus;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.Map;
  * @param asOf every region's acknowledged taps before this time are included in the counts
  * @param behind regions that the node heard nothing from lately
  * @param lagMillis age of the counts, by region
+ * @param acks the setting: {@code region} or {@code node}; empty from a version without it
+ * @param durability what a tap that this node writes now can expect: {@code region} or {@code node}
+ * @param siblings the other nodes of the region whose link is up
  * @param unsentRecords own records that no peer confirmed
  * @param pendingShards shards that wait for a snapshot or finish the work of a restart
  * @param tombstones sums over all shards
@@ -36,6 +40,9 @@ public record NodeStatus(
         Map<String, Long> lagMillis,
         Links peers,
         Members members,
+        String acks,
+        String durability,
+        List<SiblingStatus> siblings,
         long unsentRecords,
         long pendingShards,
         TombstoneGauges tombstones,

@@ -116,7 +116,12 @@ public interface NodeView {
      * @param acks the setting: {@code region} or {@code node}
      * @param siblings those whose link is up
      */
-    record RegionStatus(String acks, List<Region.SiblingStatus> siblings) {}
+    record RegionStatus(String acks, List<Region.SiblingStatus> siblings) {
+        /** What a tap that this node writes now can expect: {@code region} or {@code node}. */
+        public String durability() {
+            return siblings.stream().anyMatch(Region.SiblingStatus::inSync) ? acks : "node";
+        }
+    }
 
     /** The digests of all shards: the answer of {@code /v1/admin/state}. */
     record Digests(String replica, List<ShardDigest> shards) {}

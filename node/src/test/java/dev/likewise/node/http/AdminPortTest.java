@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.NodeView.RegionStatus;
 import dev.likewise.node.api.Taps;
+import dev.likewise.replication.region.Region.SiblingStatus;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,19 @@ class AdminPortTest {
                 .containsEntry("pending_shards", 1L)
                 .containsEntry("tombstones", Map.of("live", 12L, "credited", 6L, "purged", 18L))
                 .containsKeys("version", "started_at", "uptime_ms", "behind", "reasons");
+    }
+
+    @Test
+    void tapsAreSafeInTheRegionIfTheNodeWaitsForASiblingThatIsInSync() {
+        assertThat(read("/v1/admin/status"))
+                .containsEntry("durability", "region")
+                .containsEntry("siblings", List.of(Map.of("replica", "us/us-2/0cc", "serving", true, "in_sync", true)));
+
+        running.node.region = new RegionStatus("node", running.node.region.siblings());
+        assertThat(read("/v1/admin/status")).containsEntry("acks", "node").containsEntry("durability", "node");
+
+        running.node.region = new RegionStatus("region", List.of(new SiblingStatus("us/us-2/0cc", true, false)));
+        assertThat(read("/v1/admin/status")).containsEntry("acks", "region").containsEntry("durability", "node");
     }
 
     @Test

@@ -107,6 +107,8 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     volatile boolean joining;
     volatile Freshness freshness =
             new Freshness(Instant.parse("2026-01-31T09:30:00.120Z"), new TreeSet<>(List.of()), Map.of("eu", 40L));
+    volatile RegionStatus region =
+            new RegionStatus("region", List.of(new Region.SiblingStatus("us/us-2/0cc", true, true)));
     volatile MemberTable members = MemberTable.EMPTY
             .with(SELF, new Member(1, List.of("127.0.0.1:9080"), List.of("http://127.0.0.1:8080"), false))
             .with(OTHER, new Member(1, List.of("127.0.0.1:9081"), List.of("http://127.0.0.1:8081"), false));
@@ -394,7 +396,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
 
     @Override
     public RegionStatus region() {
-        return new RegionStatus("region", List.of());
+        return region;
     }
 
     @Override

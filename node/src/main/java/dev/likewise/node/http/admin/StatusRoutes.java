@@ -72,6 +72,7 @@ final class StatusRoutes {
     void status(Request request, Responder responder) {
         List<String> reasons = reasons();
         Freshness freshness = view.freshness();
+        NodeView.RegionStatus region = view.region();
         Audits.Summary audits = backend.audits().summary();
         respond(
                 responder,
@@ -96,6 +97,9 @@ final class StatusRoutes {
                         new NodeStatus.Members(
                                 view.members().active().size(),
                                 view.members().retired().size()),
+                        region.acks(),
+                        region.durability(),
+                        region.siblings(),
                         sum(ShardView::unsentRecords),
                         sum(shard -> shard.pending() ? 1 : 0),
                         new TombstoneGauges(

@@ -2,9 +2,9 @@
 import { tapLogOf } from "./taps.js";
 import { attribute, copies, fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { audit, commands } from "./control.js";
-import { agreement } from "./links.js";
+import { agreement, missing } from "./links.js";
 import { witness } from "./members.js";
-import { model } from "./state.js";
+import { model, places } from "./state.js";
 
 let matrix;
 let sums;
@@ -31,17 +31,17 @@ export function makeColumns() {
       auditSaid,
       h("span", { className: "push" }),
       h("span", { className: "muted", text: "vector" }),
-      copies(() => commands.vector(model.post, model.regions).curl, () => commands.vector(model.post, model.regions).cli),
+      copies(() => commands.vector(model.post, places()).curl, () => commands.vector(model.post, places()).cli),
     ),
   );
 }
 
 async function run() {
   auditButton.disabled = true;
-  const regions = model.from === "all" ? model.regions : [model.from];
+  const asked = model.from === "all" ? places() : [model.from];
   text(auditSaid, "reading\u2026");
   try {
-    for (const region of regions) await audit(region, model.post);
+    for (const place of asked) await audit(place, model.post);
   } catch (problem) {
     text(auditSaid, problem.message);
   } finally {
@@ -50,7 +50,7 @@ async function run() {
 }
 
 function showAudits(now) {
-  const found = model.regions.map((region) => [region, now.of[region]?.audit]).filter(([, each]) => each?.post === model.post);
+  const found = places().map((place) => [place, now.of[place]?.audit]).filter(([, each]) => each?.post === model.post);
   if (auditButton.disabled || found.length === 0) {
     if (!auditButton.disabled) text(auditSaid, "");
     return;
@@ -59,7 +59,7 @@ function showAudits(now) {
   const took = Math.max(...found.map(([, each]) => each.took));
   const drift = found.reduce((sum, [, each]) => sum + each.totals.drift, 0);
   const flight = found.reduce((sum, [, each]) => sum + each.totals.in_flight, 0);
-  const who = found.map(([region]) => region).join(", ");
+  const who = found.map(([place]) => place).join(", ");
   text(auditSaid, `${who}: ${plural(edges, "edge")} in ${lasted(took)}, ${drift ? plural(drift, "difference") : "no drift"}${flight ? `, ${number(flight)} in flight` : ""}`);
   attribute(auditSaid, "class", drift ? "bad" : "muted");
 }
@@ -78,13 +78,13 @@ function row(now, region) {
   if (!vector) return [region, ...model.regions.map(() => "–"), "–", "–"];
   const cells = model.regions.map((owner) => {
     const column = vector.regions[owner] ?? { likes: 0, unlikes: 0, net: 0 };
-    const own = now.of[owner]?.vector?.regions[owner];
+    const own = now.of[owner]?.vector?.regions[owner] ?? column;
     const titleWords = `P ${number(column.likes)}, N ${number(column.unlikes)}, as ${region} knows it`;
     // One region alone cannot know which changes it is missing.
-    const missing = own && model.from === "all" ? own.likes + own.unlikes - column.likes - column.unlikes : 0;
-    if (missing <= 0) return { text: number(column.net), title: titleWords, className: owner === region ? "self" : "" };
+    const lacks = model.from === "all" ? missing(now, region, owner) : 0;
+    if (lacks <= 0) return { text: number(column.net), title: titleWords, className: owner === region ? "self" : "" };
     return {
-      text: `${number(column.net)} (${signed(-missing)})`,
+      text: `${number(column.net)} (${signed(-lacks)})`,
       className: "stale",
       title: `${titleWords}; ${owner} itself: P ${number(own.likes)}, N ${number(own.unlikes)}`,
     };

@@ -2,7 +2,7 @@
 import { tapLogOf } from "./taps.js";
 import { curl, id, quoted } from "./net.js";
 import { look } from "./look.js";
-import { changed, model, node } from "./state.js";
+import { entryOf, know, model, node, nodesOf, placeOf, regionOf } from "./state.js";
 
 const told = [];
 let story = null;
@@ -24,34 +24,34 @@ export function beginStory() {
   };
 }
 
-const http = (region) => model.ports[region]?.http ?? "";
-const admin = (region) => model.ports[region]?.admin ?? "";
+const http = (place) => model.ports[entryOf(place)]?.http ?? "";
+const admin = (place) => model.ports[entryOf(place)]?.admin ?? "";
 
 export const commands = {
-  tap: (region, post, user, like) => ({
-    curl: curl(like ? "POST" : "DELETE", `${http(region)}/v1/posts/${id(post)}/likes`, { user }),
-    cli: `./likewise ${like ? "like" : "unlike"} ${quoted(post)} --user ${quoted(user)} --url ${http(region)}`,
+  tap: (place, post, user, like) => ({
+    curl: curl(like ? "POST" : "DELETE", `${http(place)}/v1/posts/${id(post)}/likes`, { user }),
+    cli: `./likewise ${like ? "like" : "unlike"} ${quoted(post)} --user ${quoted(user)} --url ${http(place)}`,
   }),
-  vector: (post, regions) => ({
-    curl: curl("GET", `${http(regions[0])}/v1/posts/${id(post)}/vector`),
-    cli: `./likewise vector ${quoted(post)}${regions.map((region) => " --url " + http(region)).join("")}`,
+  vector: (post, places) => ({
+    curl: curl("GET", `${http(places[0])}/v1/posts/${id(post)}/vector`),
+    cli: `./likewise vector ${quoted(post)}${places.map((place) => " --url " + http(place)).join("")}`,
   }),
   explain: (post, user) => curl("GET", `${http(model.regions[0])}/v1/posts/${id(post)}/edges/${id(user || "USER")}`),
-  audit: (region, post) => ({
-    curl: curl("POST", `${admin(region)}/v1/admin/audit`, { body: { posts: [post] } }),
-    cli: `./likewise audit ${quoted(post)} --admin ${admin(region)}`,
+  audit: (place, post) => ({
+    curl: curl("POST", `${admin(place)}/v1/admin/audit`, { body: { posts: [post] } }),
+    cli: `./likewise audit ${quoted(post)} --admin ${admin(place)}`,
   }),
-  link: (region, peer, fault) => ({
-    curl: fault
-      ? curl("PUT", `${admin(region)}/v1/admin/links/${peer}`, { body: fault })
-      : curl("DELETE", `${admin(region)}/v1/admin/links/${peer}`),
-    cli: `./likewise link ${peer}${fault ? words(fault) : " --heal"} --admin ${admin(region)}`,
+  link: (place, peer, fault) => ({
+    curl: nodesOf(place)
+      .map((name) => curl(fault ? "PUT" : "DELETE", `${admin(name)}/v1/admin/links/${peer}`, { body: fault ?? undefined }))
+      .join(" && "),
+    cli: `./likewise link ${peer}${fault ? words(fault) : " --heal"}${nodesOf(place).map((name) => " --admin " + admin(name)).join("")}`,
   }),
-  clock: (region, offset) => ({
-    curl: curl("PUT", `${admin(region)}/v1/admin/clock`, { body: { offset_ms: offset } }),
+  clock: (place, offset) => ({
+    curl: curl("PUT", `${admin(place)}/v1/admin/clock`, { body: { offset_ms: offset } }),
     cli: null,
   }),
-  disk: (region, fault) => ({ curl: curl("PUT", `${admin(region)}/v1/admin/disk`, { body: fault }), cli: null }),
+  disk: (place, fault) => ({ curl: curl("PUT", `${admin(place)}/v1/admin/disk`, { body: fault }), cli: null }),
 };
 
 function words(fault) {
@@ -65,10 +65,10 @@ function words(fault) {
 }
 
 /** Sends a tap and records the answer. Rejects if the tap was not acknowledged. */
-export async function tap(region, post, user, like) {
+export async function tap(place, post, user, like) {
   const path = `/v1/posts/${id(post)}/likes`;
   try {
-    const answer = await node[region].call(like ? "POST" : "DELETE", path, { user });
+    const answer = await node[place].call(like ? "POST" : "DELETE", path, { user });
     tapLogOf(post).acknowledged(user, like, answer);
     return answer;
   } catch (problem) {
@@ -82,84 +82,70 @@ export async function press(region, user) {
   const like = !model.live[region].liked[user];
   say(commands.tap(region, model.post, user, like));
   const answer = await tap(region, model.post, user, like);
-  model.live[region] = { ...model.live[region], liked: { ...model.live[region].liked, [user]: answer.liked } };
-  changed();
+  const tapped = { user, home: placeOf(answer.version), durability: answer.durability, at: Date.now() };
+  know(region, { liked: { ...model.live[region].liked, [user]: answer.liked }, tapped });
   await look();
 }
 
-/** Puts a fault on the link from a region to a peer. Without a fault, heals both ends of the link. */
-export async function setLink(region, peer, fault) {
-  say(...linkCommands(region, [peer], fault));
-  await put(region, peer, fault);
+/** Puts a fault on the links from a place to some regions. Without a fault, heals both ends of these links. */
+export async function setLinks(place, regions, fault) {
+  const ends = endsOf(place, regions, fault);
+  if (ends.length) say(...ends.map(([at, peer]) => commands.link(at, peer, fault)));
+  await Promise.all(put(ends, fault));
   await look();
 }
 
-function linkCommands(region, peers, fault) {
-  if (fault) return peers.map((peer) => commands.link(region, peer, fault));
-  return peers.flatMap((peer) => [commands.link(region, peer, null), commands.link(peer, region, null)]);
+/** The ends to change, each as [place, peer]. One end is enough for a fault, but either end may have one to heal. */
+function endsOf(place, regions, fault) {
+  const far = (region) => (region === regionOf(place) ? nodesOf(region).filter((name) => name !== place) : [region]);
+  return regions.flatMap((region) => [[place, region], ...(fault ? [] : far(region).map((other) => [other, place]))]);
 }
 
-function put(region, peer, fault) {
-  if (fault) return node[region].put(`/v1/admin/links/${peer}`, fault);
-  return Promise.all([
-    node[region].del(`/v1/admin/links/${peer}`),
-    node[peer].del(`/v1/admin/links/${region}`),
-  ]);
+function put(ends, fault) {
+  return ends.flatMap(([place, peer]) =>
+    nodesOf(place).map((name) => node[name].call(fault ? "PUT" : "DELETE", "/v1/admin/links/" + peer, { body: fault ?? undefined })),
+  );
 }
 
-const othersOf = (region) => model.regions.filter((other) => other !== region);
+/** For a node these are all regions: its own region stands for its siblings. */
+const othersOf = (place) => model.regions.filter((other) => other !== place);
 const CUT = { direction: "both", state: "cut" };
 
-/** Cuts a region off from all others. If only one link were cut, a third region would relay the records. */
-export async function cutOffRegion(region, forMs) {
-  const fault = forMs ? { ...CUT, for_ms: forMs } : CUT;
-  const others = othersOf(region);
-  if (others.length) say(...linkCommands(region, others, fault));
-  await Promise.all(others.map((other) => put(region, other, fault)));
-  await look();
+/** Cuts a region or a node off from all others. If only one link were cut, a third node would relay the records. */
+export const cut = (place, forMs) => setLinks(place, othersOf(place), forMs ? { ...CUT, for_ms: forMs } : CUT);
+export const heal = (place) => setLinks(place, othersOf(place), null);
+
+export async function setClock(place, offset) {
+  say(...nodesOf(place).map((name) => commands.clock(name, offset)));
+  await Promise.all(nodesOf(place).map((name) => node[name].put("/v1/admin/clock", { offset_ms: offset })));
+  await look(place);
 }
 
-export async function healRegion(region) {
-  const others = othersOf(region);
-  if (others.length) say(...linkCommands(region, others, null));
-  await Promise.all(others.map((other) => put(region, other, null)));
-  await look();
+export async function setDisk(place, fault) {
+  say(...nodesOf(place).map((name) => commands.disk(name, fault)));
+  await Promise.all(nodesOf(place).map((name) => node[name].put("/v1/admin/disk", fault)));
+  await look(place);
 }
 
-export async function setClock(region, offset) {
-  say(commands.clock(region, offset));
-  await node[region].put("/v1/admin/clock", { offset_ms: offset });
-  await look(region);
-}
-
-export async function setDisk(region, fault) {
-  say(commands.disk(region, fault));
-  await node[region].put("/v1/admin/disk", fault);
-  await look(region);
-}
-
-/** Removes all faults of a region. Reports no command, because usually no fault is left. */
-export async function restore(region) {
-  const heals = othersOf(region).map((other) => put(region, other, null));
+/** Removes all faults of a place. Reports no command, because usually no fault is left. */
+export async function restore(place) {
   await Promise.allSettled([
-    node[region].put("/v1/admin/clock", { offset_ms: 0 }),
-    node[region].put("/v1/admin/disk", {}),
-    ...heals,
+    ...nodesOf(place).flatMap((name) => [node[name].put("/v1/admin/clock", { offset_ms: 0 }), node[name].put("/v1/admin/disk", {})]),
+    ...put(endsOf(place, othersOf(place), null), null),
   ]);
   await look();
 }
 
-/** Audits one post in a region, and waits for the result. */
-export async function audit(region, post) {
-  say(commands.audit(region, post));
+/** Audits one post in a place, and waits for the result. */
+export async function audit(place, post) {
+  say(commands.audit(place, post));
   const begun = performance.now();
-  let found = await node[region].post("/v1/admin/audit", { posts: [post] });
+  let found = await node[place].post("/v1/admin/audit", { posts: [post] });
   while (found.state === "running") {
     await new Promise((go) => setTimeout(go, 60));
-    found = await node[region].get("/v1/admin/audits/" + id(found.id));
+    found = await node[place].get("/v1/admin/audits/" + id(found.id));
   }
   const took = found.finished_at ? Date.parse(found.finished_at) - Date.parse(found.started_at) : performance.now() - begun;
-  model.live[region] = { ...model.live[region], audit: { ...found, took, at: Date.now(), post } };
-  changed();
+  know(place, { audit: { ...found, took, at: Date.now(), post } });
   return found;
 }

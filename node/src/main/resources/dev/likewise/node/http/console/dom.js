@@ -82,6 +82,9 @@ export const number = (n) => grouped.format(n + 0).replace("-", "\u2212");
 export const signed = (n) => (n > 0 ? "+" : "") + number(n);
 export const plural = (n, one, many = one + "s") => number(n) + "\u00a0" + (n === 1 ? one : many);
 
+/** The durability of a tap, in words. */
+export const disks = (durability) => (durability === "region" ? "two disks" : "one disk");
+
 /** Formats a duration: 38 ms, 1.2 s, 00:45. */
 export function lasted(ms) {
   if (ms < 1000) return Math.round(ms) + "\u00a0ms";

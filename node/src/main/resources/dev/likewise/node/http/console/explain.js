@@ -1,9 +1,9 @@
-// One user and one post: the register in each region, and which of them wins.
+// One user and one post: the register on each node, and which of them wins.
 import { commands } from "./control.js";
 import { copies, fill, h, leaves, signed, table, text } from "./dom.js";
 import { id } from "./net.js";
 import { every } from "./look.js";
-import { choose, model, node, PEOPLE } from "./state.js";
+import { choose, model, node, PEOPLE, placeOf, places } from "./state.js";
 
 let input;
 let registers;
@@ -23,7 +23,7 @@ export function makeExplain() {
   });
   leaves(input, () => model.user || PEOPLE[0]);
   input.setAttribute("list", "people");
-  registers = table("~The register in each region", ["in", "~liked", "stamp", "written by", "credits"]);
+  registers = table("~The register on each node", ["in", "~liked", "stamp", "written by", "credits"]);
   sentence = h("p", { className: "muted", role: "status" });
   every(() => 1000, () => (model.tab === "explain" ? look() : undefined));
   return h(
@@ -55,39 +55,39 @@ async function look() {
   const user = input.value.trim();
   if (!user) return;
   const path = `/v1/posts/${id(model.post)}/edges/${id(user)}`;
-  const answers = await Promise.allSettled(model.regions.map((region) => node[region].get(path)));
+  const answers = await Promise.allSettled(places().map((place) => node[place].get(path)));
   const edges = answers.map((answer) => (answer.status === "fulfilled" ? answer.value : null));
   const best = edges.reduce((high, edge) => (versionOf(edge) > high ? versionOf(edge) : high), "");
-  fill(registers.body, edges.map((edge, i) => row(model.regions[i], edge, best)));
+  fill(registers.body, edges.map((edge, i) => row(places()[i], edge, best)));
   text(sentence, why(user, edges, best));
 }
 
 const versionOf = (edge) => edge?.version ?? "";
 
-function row(region, edge, best) {
-  if (!edge) return [region, "no answer", "", "", ""];
-  if (!edge.version) return [region, "never tapped", "", "", ""];
+function row(place, edge, best) {
+  if (!edge) return [place, "no answer", "", "", ""];
+  if (!edge.version) return [place, "never tapped", "", "", ""];
   const wins = versionOf(edge) === best;
   const chips = Object.entries(edge.credits).map(([replica, credit]) =>
-    h("span", { className: "chip", title: replica, text: `${replica.split("/")[0]}:${signed(credit)}` }),
+    h("span", { className: "chip", title: replica, text: `${placeOf(replica)}:${signed(credit)}` }),
   );
   const stamp = edge.at.slice(11, 23) + (edge.counter ? " +" + edge.counter : "");
   return [
-    region,
+    place,
     { text: edge.present ? "\u2665 yes" : "\u2661 no", className: wins ? "words wins" : "words" },
     { text: stamp, title: edge.at + "\n" + edge.version },
-    { text: edge.region, title: edge.replica },
+    { text: placeOf(edge.replica), title: edge.replica },
     { node: h("span", { className: "chips" }, ...chips) },
   ];
 }
 
 function why(user, edges, best) {
-  if (!best) return `${user} has never tapped ${model.post}, according to these regions.`;
+  if (!best) return `${user} has never tapped ${model.post}, according to these nodes.`;
   const writer = edges.find((edge) => versionOf(edge) === best);
-  const behind = model.regions.filter((region, i) => edges[i] && versionOf(edges[i]) !== best);
+  const behind = places().filter((place, i) => edges[i] && versionOf(edges[i]) !== best);
   const what = writer.present ? "like" : "unlike";
   const credits = Object.values(writer.credits).reduce((a, b) => a + b, 0);
   const sum = `Its credits add up to ${signed(credits)}, so it counts as that number.`;
-  if (behind.length === 0) return `The ${what} written in ${writer.region} has the latest stamp, and all regions that answer have it. ${sum}`;
-  return `The ${what} written in ${writer.region} has the latest stamp and will win everywhere; ${behind.join(", ")} ${behind.length > 1 ? "have" : "has"} not received it yet, and will correct the count then. ${sum}`;
+  if (behind.length === 0) return `The ${what} written in ${placeOf(writer.replica)} has the latest stamp, and all nodes that answer have it. ${sum}`;
+  return `The ${what} written in ${placeOf(writer.replica)} has the latest stamp and will win everywhere; ${behind.join(", ")} ${behind.length > 1 ? "have" : "has"} not received it yet, and will correct the count then. ${sum}`;
 }

@@ -1,7 +1,7 @@
 // The panel in which faults are put on links, clocks and disks.
-import { commands, cutOffRegion, healRegion, setClock, setDisk, setLink } from "./control.js";
+import { commands, cut, heal, setClock, setDisk, setLinks } from "./control.js";
 import { copies, h, text } from "./dom.js";
-import { model, PEOPLE } from "./state.js";
+import { entryOf, hasSiblings, model, nodesOf, PEOPLE } from "./state.js";
 
 let panel;
 let open = null;
@@ -50,7 +50,7 @@ export function faultsBetween(a, b) {
   let last = { direction: "both", state: "cut", for_ms: 10_000 };
   const put = (fault) => {
     last = short.checked ? { ...fault, for_ms: 10_000 } : fault;
-    setLink(a, b, last).then(close, (problem) => text(complaint, problem.message));
+    setLinks(a, [b], last).then(close, (problem) => text(complaint, problem.message));
   };
   const button = (name, fault) => h("button", { type: "button", text: name, onclick: () => put({ direction: "both", state: "open", ...fault }) });
   const command = () => commands.link(a, b, short.checked ? { ...last, for_ms: 10_000 } : { ...last, for_ms: undefined });
@@ -67,7 +67,7 @@ export function faultsBetween(a, b) {
     h("label", { className: "check" }, short, "heals by itself after 10 s"),
     choices(
       "",
-      h("button", { type: "button", className: "strong", text: "Heal", onclick: () => setLink(a, b, null).then(close, (p) => text(complaint, p.message)) }),
+      h("button", { type: "button", className: "strong", text: "Heal", onclick: () => setLinks(a, [b], null).then(close, (p) => text(complaint, p.message)) }),
       copies(() => command().curl, () => command().cli),
     ),
     complaint,
@@ -78,17 +78,19 @@ export function faultsOf(region) {
   const complaint = h("p", { className: "bad", role: "alert" });
   const button = (name, action) =>
     h("button", { type: "button", text: name, onclick: () => action().then(close, (problem) => text(complaint, problem.message)) });
+  const cuts = (label, place) =>
+    choices(label, button("cut off", () => cut(place)), button("for 10 s", () => cut(place, 10_000)), button("heal", () => heal(place)));
+  const entry = entryOf(region);
   return [
     h("h3", { text: region }),
-    model.regions.length > 1
-      ? choices("Links", button("cut off", () => cutOffRegion(region)), button("for 10 s", () => cutOffRegion(region, 10_000)), button("heal", () => healRegion(region)))
-      : "",
-    choices("Clock", button("+5 min", () => setClock(region, 300_000)), button("\u22125 min", () => setClock(region, -300_000)), button("right", () => setClock(region, 0))),
+    model.regions.length > 1 ? cuts(hasSiblings() ? "Region" : "Links", region) : "",
+    ...(hasSiblings() ? [...nodesOf(region).map((name) => cuts(name, name)), h("h3", { className: "below", text: "Only " + entry })] : []),
+    choices("Clock", button("+5 min", () => setClock(entry, 300_000)), button("\u22125 min", () => setClock(entry, -300_000)), button("right", () => setClock(entry, 0))),
     choices(
       "Disk",
-      button("slow", () => setDisk(region, { fsync_delay_ms: 250 })),
-      button("failing", () => setDisk(region, { fail: true })),
-      button("sound", () => setDisk(region, {})),
+      button("slow", () => setDisk(entry, { fsync_delay_ms: 250 })),
+      button("failing", () => setDisk(entry, { fail: true })),
+      button("sound", () => setDisk(entry, {})),
     ),
     choices("Like", copies(() => commands.tap(region, model.post, PEOPLE[0], true).curl, () => commands.tap(region, model.post, PEOPLE[0], true).cli)),
     complaint,

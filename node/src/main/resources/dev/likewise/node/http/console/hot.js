@@ -36,7 +36,7 @@ export function makeHot() {
       );
       fill(besides.body, [
         [{ text: "unlikes, and likes after an unlike", className: "words" }, perSecond(metrics.rate("likewise_toggles_total"))],
-        [{ text: "corrections of likes that two regions had counted", className: "words" }, perSecond(metrics.rate("likewise_corrections_total"))],
+        [{ text: "corrections of likes that two nodes had counted", className: "words" }, perSecond(metrics.rate("likewise_corrections_total"))],
       ]);
     },
   };

@@ -3,7 +3,7 @@ import { hash } from "./dom.js";
 import { agreement, links } from "./links.js";
 import { lookAtMembers } from "./members.js";
 import { reach, id } from "./net.js";
-import { changed, follow, know, model, moment, node, note, PEOPLE } from "./state.js";
+import { allNodes, changed, enter, follow, know, model, moment, node, nodesOf, note, PEOPLE, regionOf } from "./state.js";
 
 /** A hidden page does not poll. A node that does not answer is polled less often. */
 const WAIT_MS_MAX = 8000;
@@ -31,38 +31,40 @@ export function every(period, task) {
 export async function start() {
   const origin = reach("");
   const { regions } = await origin.get("/_dev");
-  model.regions = regions.map((each) => each.region);
+  model.regions = [...new Set(regions.map((each) => each.region))];
   for (const each of regions) {
-    model.ports[each.region] = each;
-    node[each.region] = reach("/_dev/" + each.region);
-    model.live[each.region] = { moves: [], liked: {} };
+    (model.nodes[each.region] ??= []).push(each.node);
+    model.ports[each.node] = each;
+    node[each.node] = reach("/_dev/" + each.node);
+    model.live[each.node] = { moves: [], liked: {} };
   }
+  for (const region of model.regions) enter(nodesOf(region)[0]);
   follow();
   addEventListener("hashchange", follow);
   const { settings } = await node[model.regions[0]].get("/v1/admin/config");
   model.insecure = settings.insecure === "true";
-  for (const region of model.regions) {
-    every(() => (Date.now() < model.quickUntil ? QUICK_MS : LOOK_MS), () => lookAtPost(region));
-    every(() => 1000, () => lookAtLinks(region));
-    every(() => 2000, () => lookAtNode(region));
-    every(() => 4000, () => lookAtPeople(region));
+  for (const name of allNodes()) {
+    every(() => (Date.now() < model.quickUntil ? QUICK_MS : LOOK_MS), () => lookAtPost(name));
+    every(() => 1000, () => lookAtLinks(name));
+    every(() => 2000, () => lookAtNode(name));
+    every(() => 4000, () => lookAtPeople(name));
   }
   every(() => 3000, lookAtMembers);
   every(() => LOOK_MS, async () => remember());
 }
 
-async function lookAtPost(region) {
+async function lookAtPost(name) {
   const { post } = model;
-  const before = model.live[region];
+  const before = model.live[name];
   try {
-    const vector = await node[region].get(`/v1/posts/${id(post)}/vector`);
+    const vector = await node[name].get(`/v1/posts/${id(post)}/vector`);
     if (post !== model.post) return;
     const at = Date.now();
     const fingerprint = fingerprintOf(vector);
-    know(region, { vector, at, fingerprint, down: null, moves: moves(before, region, vector, at) });
+    know(name, { vector, at, fingerprint, down: null, moves: moves(before, regionOf(name), vector, at) });
     if (before.fingerprint !== fingerprint) settled();
   } catch (problem) {
-    know(region, { down: before.down ?? { since: Date.now(), why: problem.message } });
+    know(name, { down: before.down ?? { since: Date.now(), why: problem.message } });
     throw problem;
   }
 }
@@ -81,49 +83,50 @@ function moves(before, region, vector, at) {
   return [...(before.moves ?? []), { at, all }].filter((move) => at - move.at < 30_000);
 }
 
-async function lookAtLinks(region) {
+async function lookAtLinks(name) {
   const [{ peers }, { links }] = await Promise.all([
-    node[region].get("/v1/admin/peers"),
-    node[region].get("/v1/admin/links"),
+    node[name].get("/v1/admin/peers"),
+    node[name].get("/v1/admin/links"),
   ]);
   const at = Date.now();
-  const before = model.live[region].peers ?? {};
+  const before = model.live[name].peers ?? {};
   const now = {};
   for (const peer of peers) {
-    const known = before[peer.region];
+    const other = peer.replica.split("/")[1];
+    const known = before[other];
     const seconds = known ? (at - known.at) / 1000 : 0;
     const rate = seconds > 0 ? Math.max(0, peer.bytes_out - known.bytes_out) / seconds : 0;
-    now[peer.region] = { ...peer, at, rate };
+    now[other] = { ...peer, at, rate };
   }
   const faults = {};
-  for (const [name, list] of Object.entries(links)) faults[name.split("/")[0]] = list;
-  know(region, { peers: now, faults });
+  for (const [peer, list] of Object.entries(links)) faults[peer.split("/")[1]] = list;
+  know(name, { peers: now, faults, linksAt: at });
   noteCuts();
 }
 
-async function lookAtNode(region) {
+async function lookAtNode(name) {
   const [status, clock, disk] = await Promise.all([
-    node[region].get("/v1/admin/status"),
-    node[region].get("/v1/admin/clock"),
-    node[region].get("/v1/admin/disk"),
+    node[name].get("/v1/admin/status"),
+    node[name].get("/v1/admin/clock"),
+    node[name].get("/v1/admin/disk"),
   ]);
-  know(region, { status, clock: clock.offset_ms, disk });
+  know(name, { status, clock: clock.offset_ms, disk });
 }
 
-async function lookAtPeople(region) {
+async function lookAtPeople(name) {
   const { post } = model;
   const answers = await Promise.all(
-    PEOPLE.map((user) => node[region].post("/v1/likes:lookup", { posts: [post] }, { user })),
+    PEOPLE.map((user) => node[name].post("/v1/likes:lookup", { posts: [post] }, { user })),
   );
   if (post !== model.post) return;
-  know(region, { liked: Object.fromEntries(PEOPLE.map((user, i) => [user, answers[i].posts[post].liked])) });
+  know(name, { liked: Object.fromEntries(PEOPLE.map((user, i) => [user, answers[i].posts[post].liked])) });
 }
 
 /** After a change: polls at once, and more often for a while. */
-export function look(region) {
+export function look(place) {
   model.quickUntil = Date.now() + 3000;
-  const regions = region ? [region] : model.regions;
-  return Promise.allSettled(regions.flatMap((each) => [lookAtLinks(each), lookAtNode(each), lookAtPost(each)]));
+  const names = place ? nodesOf(place) : allNodes();
+  return Promise.allSettled(names.flatMap((each) => [lookAtLinks(each), lookAtNode(each), lookAtPost(each)]));
 }
 
 function remember() {

@@ -1,4 +1,4 @@
-// How this page reaches nodes: one origin, and one path prefix for each region.
+// How this page reaches nodes: one origin, and one path prefix for each node.
 
 const LIMIT_MS = 5000;
 const SAFE = ["GET", "HEAD"];

@@ -1,5 +1,5 @@
 // The page on a node's admin port. It shows the node, and offers only the actions that an operator needs.
-import { attribute, clock, fill, h, lasted, number, plural, table, text } from "./dom.js";
+import { attribute, clock, disks, fill, h, lasted, number, plural, table, text } from "./dom.js";
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
@@ -147,15 +147,41 @@ function verdict() {
   const all = up + status.peers.down + status.peers.refused;
   const behind = Math.max(0, ...Object.values(status.lag_ms));
   const links = all ? `${up} of ${plural(all, "link")} up` : "no links";
-  if (status.behind.length) return ["bad", `${name} takes taps \u00b7 ${links} \u00b7 no data from ${status.behind.join(", ")} for ${lasted(behind)}`];
-  return [up < all ? "bad" : "good", `${name} takes taps \u00b7 ${links}`];
+  const siblings = known.members.some((member) => !member.retired && member.region === status.region && member.node !== status.node);
+  const takes = `${name} takes taps${siblings ? " on " + disks(status.durability) : ""} \u00b7 ${links}`;
+  const silent = status.behind.map((region) => (known.peers.some((peer) => peer.region === region && peer.state === "up") ? "a node of " + region : region));
+  if (silent.length) return ["bad", `${takes} \u00b7 no data from ${silent.join(", ")} for ${lasted(behind)}`];
+  return [up < all || (siblings && status.durability !== status.acks) ? "bad" : "good", takes];
+}
+
+/** A member's state, and whether it is a problem. A node knows more of its siblings than of other regions. */
+function standingOf({ replica }, status, linked) {
+  if (replica === status.replica) return ["this node", !status.ready];
+  const sibling = status.siblings.find((each) => each.replica === replica);
+  if (!sibling) return linked.has(replica) ? ["linked", false] : ["away", true];
+  return [`${sibling.serving ? "serving" : "not serving"}, ${sibling.in_sync ? "in sync" : "not in sync"}`, !(sibling.serving && sibling.in_sync)];
+}
+
+/** A row for each active member, the own region first. */
+function nodeRows(status, members, linked) {
+  const active = members.filter((member) => !member.retired).sort((a, b) => (b.region === status.region) - (a.region === status.region));
+  return active.map((member, i) => {
+    const [words, bad] = standingOf(member, status, linked);
+    return [
+      member.region === active[i - 1]?.region ? "" : member.region,
+      { text: member.node, title: member.replica, className: "words" },
+      { text: words, className: bad ? "words bad" : "words" },
+    ];
+  });
 }
 
 function makeFacts() {
   const facts = table("This node", ["", ""]);
   facts.element.classList.add("facts");
+  const nodes = table("Regions and their nodes", ["Region", "~Node", "~State"]);
+  nodes.element.classList.add("regions");
   return {
-    element: h("section", { className: "stage flat", ariaLabel: "Node" }, facts.element),
+    element: h("section", { className: "stage flat", ariaLabel: "Node" }, facts.element, nodes.element),
     show() {
       const { status, down, members, peers } = known;
       const linked = linkedTo(peers);
@@ -165,11 +191,13 @@ function makeFacts() {
         ["Cluster", status.cluster],
         ["Version", status.version],
         ["Up for", clock(status.uptime_ms)],
+        ["A new tap is on", `${disks(status.durability)} (acks ${status.acks})`],
         ["Has all taps up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
         ["Own records that no peer has yet", number(status.unsent_records)],
         ["Shards", `${number(status.shards)}${status.pending_shards ? `, ${status.pending_shards} pending` : ""}`],
         ["Members", `${number(status.members.active - away)} active, ${away ? `${number(away)} away, ` : ""}${number(status.members.retired)} retired`],
       ]);
+      fill(nodes.body, nodeRows(status, members, linked));
       facts.element.classList.toggle("lost", Boolean(down));
     },
   };

@@ -1,11 +1,11 @@
 // One run of a scenario: its actions and its verdict.
 import { tapLogOf } from "./taps.js";
-import { healRegion, restore, tap } from "./control.js";
-import { h } from "./dom.js";
+import { heal, restore, tap } from "./control.js";
+import { disks, h } from "./dom.js";
 import { look } from "./look.js";
 import { membersOf } from "./members.js";
 import { id } from "./net.js";
-import { model, node } from "./state.js";
+import { model, node, nodesOf, placeOf, places } from "./state.js";
 
 const AGREE_MS_MAX = 30_000;
 const MEMBERS_MAX = 20_000;
@@ -20,7 +20,7 @@ export class Play {
     this.tapLog = tapLogOf(this.post);
     this.list = list;
     this.first = model.regions[0];
-    this.last = model.regions.at(-1);
+    this.last = scenario.siblings ? places().at(-1) : model.regions.at(-1);
     this.stopped = false;
     /** When the cut was healed, and how long the regions then took to agree, in ms. */
     this.healed = null;
@@ -31,14 +31,14 @@ export class Play {
     if (this.stopped) throw new Stopped("stopped");
   }
 
-  /** Shows a caption and runs its action. */
+  /** Shows a caption and runs its action. The action gets the caption's element. */
   async step(caption, action) {
     this.check();
     const item = h("li", { className: "doing", text: caption });
     this.list.append(item);
     item.scrollIntoView({ block: "nearest" });
     try {
-      await action();
+      await action(item);
       item.className = "done";
     } catch (problem) {
       item.className = "failed";
@@ -52,7 +52,7 @@ export class Play {
   heal(caption) {
     return this.step(caption, async () => {
       this.healed = Date.now();
-      await healRegion(this.last);
+      await heal(this.last);
     });
   }
 
@@ -68,22 +68,30 @@ export class Play {
     }
   }
 
-  like(region, user) {
-    return tap(region, this.post, user, true);
+  like(place, user) {
+    return tap(place, this.post, user, true);
   }
 
-  unlike(region, user) {
-    return tap(region, this.post, user, false);
+  unlike(place, user) {
+    return tap(place, this.post, user, false);
   }
 
-  async likes(region, users) {
-    for (const user of users) await this.like(region, user);
+  /** A step with one like. It shows which node wrote the like, and how safe the like is. */
+  likeAndTell(caption, place, user) {
+    return this.step(caption, async (item) => {
+      const answer = await this.like(place, user);
+      item.append(`: written by ${placeOf(answer.version)}, on ${disks(answer.durability)}`);
+    });
+  }
+
+  async likes(place, users) {
+    for (const user of users) await this.like(place, user);
   }
 
   /** A tap that must not be acknowledged. */
-  async refused(region, user) {
+  async refused(place, user) {
     try {
-      await this.like(region, user);
+      await this.like(place, user);
     } catch {
       return;
     }
@@ -95,9 +103,9 @@ export class Play {
     const end = Date.now() + ms;
     const one = async () => {
       while (Date.now() < end && !this.stopped) {
-        const region = model.regions[Math.floor(Math.random() * model.regions.length)];
+        const place = places()[Math.floor(Math.random() * places().length)];
         const user = "u" + Math.floor(Math.random() * people);
-        await tap(region, this.post, user, Math.random() < 0.65).catch(() => {});
+        await tap(place, this.post, user, Math.random() < 0.65).catch(() => {});
         await new Promise((go) => setTimeout(go, 60));
       }
     };
@@ -105,7 +113,7 @@ export class Play {
   }
 
   async vectors() {
-    return Promise.all(model.regions.map((region) => node[region].get(`/v1/posts/${id(this.post)}/vector`)));
+    return Promise.all(places().map((place) => node[place].get(`/v1/posts/${id(this.post)}/vector`)));
   }
 
   /** Waits until all regions have the same columns, and the count that this page's taps give. */
@@ -126,25 +134,25 @@ export class Play {
     return quietly ? until() : this.step("All regions agree", until);
   }
 
-  async ready(region) {
+  async ready(place) {
     for (let tries = 0; tries < 300; tries++) {
       this.check();
-      const status = await node[region].get("/v1/admin/status");
-      if (status.ready) return look(region);
+      const all = await Promise.all(nodesOf(place).map((name) => node[name].get("/v1/admin/status")));
+      if (all.every((status) => status.ready)) return look(place);
       await new Promise((go) => setTimeout(go, 100));
     }
     throw new Error("not within 30 s");
   }
 
-  /** Compares the count and the likers of every region with this page's taps. */
+  /** Compares the count and the likers of every node with this page's taps. */
   async judge() {
     const expected = this.tapLog.likers();
     const vectors = await this.vectors();
-    const lists = await Promise.all(model.regions.map((region) => membersOf(region, this.post, MEMBERS_MAX)));
-    const rows = model.regions.map((region, i) => {
+    const lists = await Promise.all(places().map((place) => membersOf(place, this.post, MEMBERS_MAX)));
+    const rows = places().map((place, i) => {
       const there = new Set(lists[i].users);
       const wrong = [...expected].filter((user) => !there.has(user)).length + [...there].filter((user) => !expected.has(user)).length;
-      return { region, count: vectors[i].count, wrong };
+      return { place, count: vectors[i].count, wrong };
     });
     const moved = Object.values(vectors[0].regions).reduce((sum, region) => sum + region.likes + region.unlikes, 0);
     return {

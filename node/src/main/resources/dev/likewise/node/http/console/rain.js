@@ -2,7 +2,7 @@
 import { tapLogOf } from "./taps.js";
 import { tap } from "./control.js";
 import { h, number, plural, text } from "./dom.js";
-import { changed, model } from "./state.js";
+import { changed, model, places } from "./state.js";
 
 const PEOPLE = 200;
 /** More parallel taps would only wait for the browser's connections. */
@@ -59,7 +59,7 @@ function fall() {
   const now = performance.now();
   const seconds = Math.min(0.2, (now - last) / 1000);
   last = now;
-  if (document.visibilityState !== "visible" || model.regions.length === 0) return;
+  if (document.visibilityState !== "visible" || places().length === 0) return;
   owed = Math.min(wanted.rate, owed + wanted.rate * seconds);
   while (owed >= 1 && flights < FLIGHTS_MAX) {
     owed--;
@@ -71,9 +71,9 @@ function drop() {
   // A larger skew picks the first people more often.
   const user = Math.floor(PEOPLE * Math.random() ** (1 + wanted.skew / 12));
   const anywhere = (user * 37) % 100 < wanted.both;
-  const at = anywhere ? Math.floor(Math.random() * model.regions.length) : user % model.regions.length;
+  const at = anywhere ? Math.floor(Math.random() * places().length) : user % places().length;
   flights++;
-  tap(model.regions[at], model.post, "rain-" + user, Math.random() * 100 >= wanted.unlikes)
+  tap(places()[at], model.post, "rain-" + user, Math.random() * 100 >= wanted.unlikes)
     .then(() => (failed = ""), (problem) => (failed = problem.message))
     .finally(() => {
       flights--;

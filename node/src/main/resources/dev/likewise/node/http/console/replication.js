@@ -18,7 +18,7 @@ export function makeReplication() {
         first(Object.entries(status.lag_ms), ([region]) => status.behind.includes(region)).map(([region, ms]) => [
           region,
           lasted(ms) + " ago",
-          { text: status.behind.includes(region) ? "not for 5 s" : "yes", className: status.behind.includes(region) ? "words bad" : "words" },
+          { text: status.behind.includes(region) ? "not of all its nodes for 5 s" : "yes", className: status.behind.includes(region) ? "words bad" : "words" },
         ]),
       );
       fill(kept.body, keptRows(status, metrics).map(([what, now]) => [what, { text: now, className: "words" }]));
@@ -31,7 +31,7 @@ const first = (all, isBad) => [...all].sort((a, b) => isBad(b) - isBad(a));
 
 function linkRow(peer) {
   return [
-    { text: peer.replica, className: "words" },
+    { text: peer.replica.split("/", 2).join("/"), title: peer.replica, className: "words" },
     { text: peer.state, className: peer.state === "up" ? "words" : "words bad" },
     number(peer.lag_records),
     lasted(peer.lag_seconds * 1000),

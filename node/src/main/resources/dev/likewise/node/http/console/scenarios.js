@@ -1,11 +1,11 @@
 // Scenarios with a verdict. The expected result comes from this page's acknowledged taps, never from a node.
-import { beginStory, cutOffRegion, setClock, setDisk } from "./control.js";
+import { beginStory, cut, setClock, setDisk } from "./control.js";
 import { fill, h, lasted, number, plural, signed, table, text } from "./dom.js";
 import { look } from "./look.js";
 import { Play, Stopped } from "./play.js";
-import { choose, model } from "./state.js";
+import { choose, hasSiblings, model, nodesOf, regionOf } from "./state.js";
 
-/** In each scenario, `first` and `last` are regions. `last` gets the faults. */
+/** In each scenario, `first` and `last` are regions. `last` gets the faults; with `siblings` it is a node. */
 const SCENARIOS = [
   {
     name: "double-tap",
@@ -15,7 +15,7 @@ const SCENARIOS = [
     async play(s) {
       await s.step(`Three people like the post, in ${s.first}`, () => s.likes(s.first, ["p1", "p2", "p3"]));
       await s.agree();
-      await s.step(`${s.last} is cut off`, () => cutOffRegion(s.last));
+      await s.step(`${s.last} is cut off`, () => cut(s.last));
       await s.step(`ana likes it in ${s.first}, sees nothing happen, and likes it again in ${s.last}`, async () => {
         await s.like(s.first, "ana");
         await s.like(s.last, "ana");
@@ -27,6 +27,22 @@ const SCENARIOS = [
     },
   },
   {
+    name: "node",
+    title: "One node is cut off",
+    about: "A region goes on without one of its nodes. Each answer says whether the tap is on two disks or on one. Needs dev --nodes 2.",
+    siblings: true,
+    async play(s) {
+      const [sibling] = nodesOf(regionOf(s.last));
+      await s.likeAndTell(`ana likes the post at ${s.last}`, s.last, "ana");
+      await s.step(`${s.last} is cut off from all other nodes`, () => cut(s.last));
+      await s.likeAndTell(`ben likes it at ${s.last}`, s.last, "ben");
+      await s.likeAndTell(`ben likes it again at ${sibling}`, sibling, "ben");
+      await s.watch("Both nodes have counted ben", 1500);
+      await s.heal("The node is back");
+      await s.agree();
+    },
+  },
+  {
     name: "unlike-race",
     title: "Unlike race",
     about: "Both sides of a cut take back the same like. A simple counter would subtract it twice.",
@@ -34,7 +50,7 @@ const SCENARIOS = [
     async play(s) {
       await s.step(`ana, ben and cy like the post, in ${s.first}`, () => s.likes(s.first, ["ana", "ben", "cy"]));
       await s.agree();
-      await s.step(`${s.last} is cut off`, () => cutOffRegion(s.last));
+      await s.step(`${s.last} is cut off`, () => cut(s.last));
       await s.step(`ana takes her like back, in ${s.first} and in ${s.last}`, async () => {
         await s.unlike(s.first, "ana");
         await s.unlike(s.last, "ana");
@@ -56,7 +72,7 @@ const SCENARIOS = [
     async play(s) {
       const rain = s.rain(40, 8000);
       await s.watch("Taps in all regions", 2000);
-      await s.step(`${s.last} is cut off; taps continue`, () => cutOffRegion(s.last));
+      await s.step(`${s.last} is cut off; taps continue`, () => cut(s.last));
       await s.watch("The same people tap on both sides", 4000);
       await s.heal("The connection is back, and taps continue");
       await s.step("The last taps are answered", () => rain);
@@ -83,7 +99,7 @@ const SCENARIOS = [
   {
     name: "disk",
     title: "Failing disk",
-    about: "The disk of one node fails. The node acknowledges no taps, the others continue, and it recovers by itself.",
+    about: "The disks of one region fail. The region acknowledges no taps, the others continue, and it recovers by itself.",
     async play(s) {
       await s.step(`ana likes the post in ${s.last}`, () => s.like(s.last, "ana"));
       await s.step(`${s.last}'s disk fails`, () => setDisk(s.last, { fail: true }));
@@ -121,7 +137,7 @@ export function makeScenarios() {
 function entry(scenario) {
   const button = h("button", { type: "button", text: scenario.title, onclick: () => run(scenario) });
   button.dataset.scenario = scenario.name;
-  button.disabled = Boolean(scenario.cuts) && model.regions.length < 2;
+  button.disabled = scenario.siblings ? !hasSiblings() : Boolean(scenario.cuts) && model.regions.length < 2;
   return h("div", { className: "scenario" }, button, h("p", { className: "muted", text: scenario.about }));
 }
 
@@ -172,7 +188,7 @@ function show(play, { right, expected, rows, plain, corrections }) {
   const off = (count) => (count === expected ? "right" : "wrong by " + signed(count - expected));
   fill(body, [
     [{ text: `this page's list of ${plural(play.tapLog.taps, "tap")}`, title: "Only the last tap of each person counts" }, number(expected), "", { text: "people who like it", className: "words" }],
-    ...rows.map((row) => [`${row.region} serves`, number(row.count), { text: number(row.wrong), title: "People who are missing in its list, or wrongly in it" }, { text: off(row.count), className: "words" }]),
+    ...rows.map((row) => [`${row.place} serves`, number(row.count), { text: number(row.wrong), title: "People who are missing in its list, or wrongly in it" }, { text: off(row.count), className: "words" }]),
     [{ text: "a plain PN counter would say", className: "grey" }, { text: number(plain), className: "grey" }, "", { text: off(plain) + (plain === expected ? "" : ", for ever"), className: "grey words" }],
   ]);
   const words = right

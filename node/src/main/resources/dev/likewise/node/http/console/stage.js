@@ -1,12 +1,14 @@
 // Regions as cards on a ring, and the links between them.
 import { press } from "./control.js";
-import { attribute, bytes, clock, fill, h, hue, lasted, number, signed, svg, table, text } from "./dom.js";
+import { attribute, bytes, clock, disks, fill, h, hue, lasted, number, signed, svg, table, text } from "./dom.js";
 import { faultsOf, makeFaults, showFaults } from "./faults.js";
-import { links } from "./links.js";
-import { choose, model, PEOPLE } from "./state.js";
+import { cutOffNodes, links } from "./links.js";
+import { choose, enter, entryOf, hasSiblings, model, nodesOf, PEOPLE, places, regionOf } from "./state.js";
 import { drawDots, keepInside, makeWire, placeWires, showWire, wordsOf } from "./wires.js";
 
 const MARGIN = 16;
+/** How long a card shows the answer to a tap. */
+const TAPPED_MS = 6000;
 const cards = new Map();
 let stage;
 let canvas;
@@ -22,7 +24,7 @@ export function makeStage() {
     stage.append(card.element);
   });
   model.regions.forEach((a, i) => model.regions.slice(i + 1).forEach((b) => makeWire(a, b, canvas, stage)));
-  regionsTable = table("Regions", ["Region", "Likes served", "Own P", "Own N", "Moves/s", "State", "~"]);
+  regionsTable = table("Regions", [hasSiblings() ? "Node" : "Region", "Likes served", "Own P", "Own N", "Moves/s", "State", "~"]);
   linksTable = table("Links", ["Link", "Age of data", "Bytes/s there", "back", "~Faults"]);
   addEventListener("resize", place);
   new ResizeObserver(place).observe(stage);
@@ -64,17 +66,30 @@ function makeCard(region, i) {
     });
     return { user, button };
   });
+  const nodes = nodesOf(region).map((name) => h("button", { type: "button", className: "node", value: name, onclick: () => enter(name) }));
   const element = h(
     "article",
     { className: `card r${i % 6}` },
     h("header", {}, name, state),
     h("div", { className: "numbers" }, count, h("span", { className: "unit", text: "likes served" })),
     h("div", { className: "line" }, own, rate),
-    svg("svg", { class: "spark", viewBox: "0 0 100 20", preserveAspectRatio: "none", "aria-hidden": "true" }, spark),
+    hasSiblings()
+      ? h("div", { className: "nodes", role: "group", ariaLabel: "Nodes of " + region }, ...nodes)
+      : svg("svg", { class: "spark", viewBox: "0 0 100 20", preserveAspectRatio: "none", "aria-hidden": "true" }, spark),
     h("div", { className: "hearts" }, ...hearts.map((heart) => heart.button)),
     h("footer", {}, said, faults),
   );
-  return { element, name, state, count, own, rate, spark, said, hearts };
+  return { element, name, state, count, own, rate, spark, said, hearts, nodes };
+}
+
+/** Shows a node on its region's card: its name, its count, and whether it has a problem. */
+function showNode(button, known, isCut) {
+  const name = button.value;
+  const [words, bad] = isCut ? ["is cut off", true] : troubleOf(known);
+  text(button, known.vector ? `${name} ${bad ? "!" : "\u00b7"} ${number(known.vector.count)}` : name);
+  attribute(button, "title", `${name}${words ? ": " + words : ""}. Click to tap and read at this node`);
+  attribute(button, "aria-pressed", entryOf(regionOf(name)) === name);
+  button.classList.toggle("bad", bad);
 }
 
 function showCard(region, now) {
@@ -98,7 +113,9 @@ function showCard(region, now) {
     attribute(button, "aria-pressed", liked);
     attribute(button, "title", `${liked ? "Unlike" : "Like"} ${model.post} as ${user} in ${region}`);
   }
-  const [words, bad] = aside ? [`as ${witness} knows it`, false] : saidOf(known);
+  const cut = aside ? [] : cutOffNodes(now);
+  for (const button of card.nodes) showNode(button, aside ? {} : now.of[button.value], cut.includes(button.value));
+  const [words, bad] = aside ? [`as ${witness} knows it`, false] : saidOf(known, now.at);
   text(card.said, words);
   attribute(card.said, "title", words);
   card.said.classList.toggle("bad", bad);
@@ -107,8 +124,17 @@ function showCard(region, now) {
   attribute(card.name, "aria-pressed", model.from === region);
 }
 
-/** The status text of a node, and whether it is a problem. */
-function saidOf({ down, status, clock: offset, disk }) {
+/** The status text of a node, and whether it is a problem. With siblings, the text says how safe taps are. */
+function saidOf(known, at) {
+  const { status, tapped } = known;
+  const [words, bad] = troubleOf(known);
+  if (!hasSiblings() || !status) return [words, bad];
+  if (tapped && at - tapped.at < TAPPED_MS) return [`${tapped.user} at ${tapped.home}: ${disks(tapped.durability)}`, tapped.durability !== "region"];
+  return bad ? [words, bad] : ["taps on " + disks(status.durability), status.durability !== "region"];
+}
+
+/** What a node says of itself, and whether it is a problem. */
+function troubleOf({ down, status, clock: offset, disk }) {
   if (down) return [`has not answered for ${clock(Date.now() - down.since)}: ${down.why}`, true];
   if (status && !status.ready) return ["no taps: " + status.reasons[0], true];
   if (disk?.fail) return ["its disk fails", true];
@@ -183,12 +209,12 @@ export function showStage(now) {
   }
   fill(
     regionsTable.body,
-    model.regions.map((region) => {
-      const known = now.of[region] ?? {};
-      const own = known.vector?.regions[region] ?? { likes: 0, unlikes: 0 };
-      const [words, bad] = saidOf(known);
+    places().map((name) => {
+      const known = now.of[name] ?? {};
+      const own = known.vector?.regions[regionOf(name)] ?? { likes: 0, unlikes: 0 };
+      const [words, bad] = saidOf(known, now.at);
       return [
-        region,
+        name,
         known.vector ? number(known.vector.count) : "–",
         number(own.likes),
         number(own.unlikes),

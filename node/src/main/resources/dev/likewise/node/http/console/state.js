@@ -17,12 +17,19 @@ function fragment() {
 export const model = {
   development: document.documentElement.dataset.mode === "development",
   regions: [],
-  /** By region: the URLs of its ports. */
+  /** By region: the names of its nodes. No node has the name of a region. */
+  nodes: {},
+  /** By region: the node that takes this page's requests. The user chooses it, as a load balancer would. */
+  entry: {},
+  /** By node: its region and the URLs of its ports. */
   ports: {},
   /** post, from (a region, or "all"), tab, user, table. */
   ...fragment(),
   insecure: false,
-  /** By region: its latest answers. Values are replaced, never changed, so that the history can keep old ones. */
+  /**
+   * By node: its latest answers. By region: those of its entry node. Values are replaced, never changed, so that the
+   * history can keep old ones.
+   */
   live: {},
   /** Moments, oldest first. */
   history: [],
@@ -35,8 +42,31 @@ export const model = {
   quickUntil: 0,
 };
 
-/** By region: the client for its node. */
+/** By node: its client. By region: the client of its entry node. */
 export const node = {};
+
+export const allNodes = () => model.regions.flatMap(nodesOf);
+export const hasSiblings = () => allNodes().length > model.regions.length;
+
+// A place is the name of a region or of a node.
+export const nodesOf = (place) => model.nodes[place] ?? [place];
+export const entryOf = (place) => model.entry[place] ?? place;
+export const regionOf = (place) => model.ports[entryOf(place)].region;
+
+/** One place for each node. A region of one node goes by the region's name. */
+export const places = () => (hasSiblings() ? allNodes() : model.regions);
+
+/** The place of a replica, from its id or from a version that it wrote. */
+export const placeOf = (replica) => replica.split("@").at(-1).split("/")[hasSiblings() ? 1 : 0];
+
+/** Makes a node the entry node of its region. */
+export function enter(name) {
+  const region = regionOf(name);
+  model.entry[region] = name;
+  node[region] = node[name];
+  know(name, {});
+}
+
 const listeners = [];
 let scheduled = false;
 
@@ -79,14 +109,15 @@ function forgetPost() {
   model.history = [];
   model.events = [];
   model.frozen = null;
-  for (const region of model.regions) {
-    model.live[region] = { ...model.live[region], vector: null, moves: [], liked: {}, members: null, audit: null };
-  }
+  for (const name of allNodes()) know(name, { vector: null, moves: [], liked: {}, members: null, audit: null, tapped: null });
 }
 
-/** Stores a region's new answers in place of the old ones. */
-export function know(region, facts) {
-  model.live[region] = { ...model.live[region], ...facts };
+/** Stores a node's new answers in place of the old ones. */
+export function know(place, facts) {
+  const name = entryOf(place);
+  const region = regionOf(place);
+  model.live[name] = { ...model.live[name], ...facts };
+  model.live[region] = model.live[entryOf(region)];
   changed();
 }
 

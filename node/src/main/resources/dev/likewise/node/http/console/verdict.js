@@ -1,8 +1,8 @@
 // The top bar: a sentence about the current state, the post, and the selected region.
 import { attribute, clock, h, lasted, leaves, number, plural, text } from "./dom.js";
-import { agreement, cutOff, links } from "./links.js";
+import { agreement, cutOff, cutOffNodes, links, waitingAt } from "./links.js";
 import { witness } from "./members.js";
-import { choose, model } from "./state.js";
+import { allNodes, choose, hasSiblings, model, nodesOf, places } from "./state.js";
 
 /** An introduction for new users. */
 const WHAT = "A like counter. Regions take taps even while cut off, and agree afterwards.";
@@ -78,33 +78,37 @@ export function showVerdict(now) {
 
 /** Describes the state, worst case first: wrong counts, refused taps, cuts, changes on their way. */
 function verdict(now) {
-  const asked = model.from === "all" ? model.regions : [model.from];
-  const drift = asked.map((region) => [region, now.of[region]?.audit]).find(([, audit]) => audit?.totals.drift_posts > 0 && audit.post === model.post);
+  const asked = model.from === "all" ? places() : [model.from];
+  const drift = asked.map((place) => [place, now.of[place]?.audit]).find(([, audit]) => audit?.totals.drift_posts > 0 && audit.post === model.post);
   if (drift) return ["bad", `DRIFT on ${model.post} in ${drift[0]}: ${drift[1].drift[0]?.detail || "columns and likes do not add up"}`];
-  const silent = asked.find((region) => now.of[region]?.down);
+  const silent = asked.find((place) => now.of[place]?.down);
   if (silent) return ["lost", `${silent} has not answered for ${clock(Date.now() - now.of[silent].down.since)}: ${now.of[silent].down.why}`];
-  if (asked.some((region) => !now.of[region]?.vector)) return ["busy", "waiting for the first answers"];
+  if (asked.some((place) => !now.of[place]?.vector)) return ["busy", "waiting for the first answers"];
   return model.from === "all" ? together(now) : alone(now, model.from);
 }
 
 function together(now) {
-  const refusing = model.regions.find((region) => now.of[region].status?.ready === false);
+  const refusing = places().find((place) => now.of[place].status?.ready === false);
   if (refusing) return ["lost", `${refusing} takes no taps: ${now.of[refusing].status.reasons[0]}`];
   const { spread, same, prints } = agreement(now);
   const away = cutOff(now);
-  const apart = spread ? `regions differ by ${number(spread)}` : same ? "regions agree so far" : "the regions have different data";
+  const parts = hasSiblings() ? "nodes" : "regions";
+  const apart = spread ? `${parts} differ by ${number(spread)}` : same ? `${parts} agree so far` : `the ${parts} have different data`;
   if (away.length) {
-    const waiting = away.map(({ region }) => now.of[region].status?.unsent_records ?? 0).reduce((a, b) => a + b, 0);
+    const waiting = away.flatMap(({ region }) => nodesOf(region)).reduce((sum, name) => sum + waitingAt(now, name), 0);
     const who = away.map(({ region }) => region).join(", ");
     return [same ? "busy" : "bad", `${who} cut off for ${clock(now.at - away[0].since)} \u00b7 serving; ${plural(waiting, "record")} waiting there \u00b7 ${apart}`];
   }
+  const lonely = cutOffNodes(now);
+  if (lonely.length) return [same ? "busy" : "bad", `${lonely.join(", ")} cut off \u00b7 serving on one disk \u00b7 ${apart}`];
   const cut = links(now).filter((link) => link.cut || link.half);
   const relayed = cut.length ? ` \u00b7 ${cut.map((link) => `${link.a}\u2013${link.b}`).join(", ")} cut${cut.every((l) => l.relay) ? ", relayed" : ""}` : "";
   const age = aged(Math.max(...model.regions.flatMap((region) => Object.values(now.of[region].vector.lag_ms)), 0));
   if (!same) return ["busy", `catching up: ${apart} \u00b7 ${prints} states${age}${relayed}`];
   const { count } = now.of[model.regions[0]].vector;
   const regions = model.regions.length === 1 ? "1 region" : `${model.regions.length} regions agree`;
-  return ["good", `${regions} \u00b7 ${plural(count, "like")}${listed(now, witness(), count)}${age}${relayed}`];
+  const who = hasSiblings() ? `${allNodes().length} nodes in ${plural(model.regions.length, "region")} agree` : regions;
+  return ["good", `${who} \u00b7 ${plural(count, "like")}${listed(now, witness(), count)}${age}${relayed}`];
 }
 
 /** Regions report about once a second, even without taps. So the page mentions only larger ages. */

@@ -58,7 +58,7 @@ export function wordsOf(link) {
 function send(wire, link) {
   if (still.matches || model.frozen || document.visibilityState !== "visible") return;
   for (const [from, way, state] of [[link.a, 1, link.there], [link.b, -1, link.back]]) {
-    const at = model.live[from]?.peers?.[way > 0 ? link.b : link.a]?.at;
+    const at = model.live[from]?.linksAt;
     if (!at || wire.sent[from] === at) continue;
     wire.sent[from] = at;
     if (state.cut || link.down || state.rate <= 0) continue;

@@ -12,6 +12,14 @@ final class Counters {
         ANSWERED("answered"),
         UNKNOWN("unknown"),
         RETRIES("retries"),
+        /** Requests that a home has answered for another entry node. */
+        FORWARDED("forwarded"),
+        DECLINED("declined"),
+        FAILOVERS("failovers"),
+        /** Attempts that a receipt has answered. */
+        REPLAYS("replays"),
+        /** Attempts that were answered with the durability "region". */
+        IN_REGION("durable in the region"),
         FRAMES("frames"),
         FRAMES_LOST("frames lost"),
         LINKS("links"),
@@ -43,6 +51,8 @@ final class Counters {
         RESTORED("restored"),
         COPIED("copied"),
         RETIRED("retired"),
+        LOST_AFTER_ANSWER("disks lost right after an answer"),
+        LOST_STARTING_OVER("while starting over"),
         /** Nodes that have started over under a new replica id. */
         STARTED_OVER("started over"),
         /** Recovered taps of earlier incarnations. */

@@ -7,6 +7,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Now;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The laws where disks are lost, rolled back, restored and copied. Two disks may then hold different logs of one
@@ -35,7 +37,13 @@ final class DisasterLaws implements World.Judge {
     private final World world;
     private final Workload workload;
 
-    /** Pairs whose newest tap was only on lost disks, or was recovered with a later time. */
+    /** Pairs whose newest tap was only on lost disks. */
+    private final Set<RegisterKey> lostPairs = new HashSet<>();
+
+    /** For each attempt, how many disks were destroyed after its step. */
+    private final Map<Attempt, Integer> losses = new HashMap<>();
+
+    /** Pairs with a tap that was recovered with a later time, or that the recovery could not judge. */
     private final Set<RegisterKey> exempt = new HashSet<>();
 
     private long commits;
@@ -52,6 +60,7 @@ final class DisasterLaws implements World.Judge {
         for (Outcome.Reply reply : outcome.replies()) {
             if (reply.tap() instanceof Attempt attempt) {
                 attempt.stepped(reply.result());
+                losses.put(attempt, 0);
                 world.story.tell(node.index, shard, () -> "takes " + attempt);
             }
         }
@@ -106,12 +115,13 @@ final class DisasterLaws implements World.Judge {
     void destroy(Runnable destruction) {
         Map<RegisterKey, StoredRegister> before = newest();
         destruction.run();
+        losses.replaceAll((attempt, disks) -> disks + 1);
         Map<RegisterKey, StoredRegister> after = newest();
         before.forEach((key, stored) -> {
             StoredRegister left = after.getOrDefault(key, StoredRegister.NONE);
             boolean lost = stored.register().stamp().isAfter(left.register().stamp());
             if (lost && !(left.isNone() && isPurged(key, stored))) {
-                exempt.add(key);
+                lostPairs.add(key);
             }
         });
     }
@@ -222,13 +232,20 @@ final class DisasterLaws implements World.Judge {
             }
         }
         RestLaws.requireCounts(members);
-        requireLastTaps(members.get(0));
+        requireLastTaps(
+                members.get(0),
+                "no tap with the durability region is lost with one disk",
+                attempt -> attempt.durability() == Durability.REGION && losses.get(attempt) <= 1);
+        requireLastTaps(
+                members.get(0),
+                "the last acknowledged tap of each pair counts",
+                attempt -> attempt.state() == Attempt.State.ANSWERED && !lostPairs.contains(attempt.key()));
     }
 
-    /** Of each pair the last acknowledged tap counts, or a later tap whose answer was lost. */
-    private void requireLastTaps(SimNode node) {
-        Map<RegisterKey, Attempt> last = Workload.winners(
-                workload.attempts().stream().filter(attempt -> attempt.state() == Attempt.State.ANSWERED));
+    /** Of each pair the last safe tap counts, or a later tap. */
+    private void requireLastTaps(SimNode node, String law, Predicate<Attempt> safe) {
+        Map<RegisterKey, Attempt> last =
+                Workload.winners(workload.attempts().stream().filter(safe));
         last.keySet().removeAll(exempt);
         last.forEach((key, winner) -> {
             ShardReader store = node.store().shard(world.shardOf(key));
@@ -240,9 +257,7 @@ final class DisasterLaws implements World.Judge {
                                     && other.present() == present
                                     && other.stamp().isAfter(winner.stamp()));
             if (!explained) {
-                throw new LawBroken(
-                        "the last acknowledged tap of each pair counts",
-                        key + " is " + (present ? "liked" : "not liked") + ", last tap: " + winner);
+                throw new LawBroken(law, key + " is " + (present ? "liked" : "not liked") + ", last tap: " + winner);
             }
         });
     }

@@ -24,6 +24,7 @@ final class Disasters {
     private static final int COPY_PAUSE_MILLIS = 200;
     private static final int SAVED_MAX = 4;
     private static final int LOST_THEN_PERCENT = 40;
+    private static final int LOST_AFTER_ANSWER_PERCENT = 30;
     private static final int ISOLATED_MAX_MILLIS = 3_000;
 
     /** The kinds of events. */
@@ -213,6 +214,7 @@ final class Disasters {
 
     private void lose(SimNode node) {
         world.counters.increment(Counter.LOST);
+        world.counters.add(Counter.LOST_STARTING_OVER, node.asides().isEmpty() ? 0 : 1);
         boolean knownToAll = doubtful.isEmpty() && isSound();
         // If the node has started over and has not joined yet, no peer knows that its former replica is gone.
         node.asides().forEach(former -> lost.add(former.id()));
@@ -229,6 +231,23 @@ final class Disasters {
                 if (node.isAbsent()) {
                     node.arrive();
                     node.boot();
+                }
+            });
+        }
+    }
+
+    /** A node has just said that a sibling has a tap. Sometimes its disk is lost in this very moment. */
+    void answeredInRegion(SimNode node) {
+        if (!plan.equals(Plan.NOTHING) && random.chance(LOST_AFTER_ANSWER_PERCENT)) {
+            world.time.after(0, () -> {
+                if (!over
+                        && doubtful.isEmpty()
+                        && isSound()
+                        && !node.isAbsent()
+                        && members().size() > 1) {
+                    world.counters.increment(Counter.LOST_AFTER_ANSWER);
+                    world.story.tell(LawBroken.ANY, () -> "LOSE, right after an answer, " + node.id);
+                    lose(node);
                 }
             });
         }

@@ -94,11 +94,11 @@ final class MessageLaws {
                 .forEach((origin, until) -> requireComplete(node, view, laws.history.log(view.shard(), origin), until));
     }
 
-    /** The applied vector covers all taps of a log up to a time, except taps that came late. */
+    /** The applied vector covers all taps of a log up to a time, except backdated taps. */
     private static void requireComplete(SimNode node, ShardView view, History.Log log, HybridTimestamp until) {
         long applied = view.applied().seq(log.origin());
         for (Attempt tap : log.tapsAfter(applied)) {
-            if (!tap.isLate() && tap.time().compareTo(until) <= 0) {
+            if (!tap.isBackdated() && tap.time().compareTo(until) <= 0) {
                 throw new LawBroken(
                         "a node that says it has all taps up to a time has them",
                         node,

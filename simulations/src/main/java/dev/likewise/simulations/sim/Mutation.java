@@ -5,21 +5,29 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.proto.Forward;
+import dev.likewise.replication.region.Durability;
+import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.BrokenRule;
+import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Replica;
 import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.simulations.sim.Simulation.Course;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -172,6 +180,102 @@ enum Mutation {
         }
     },
 
+    // The laws notice these only where nodes share a region.
+    ANSWER_BEFORE_ACK(null) {
+        @Override
+        void hold(SimRegion front, Now now, Outcome durable) {
+            front.answer(durable.replies(), Durability.REGION);
+            super.hold(front, now, withSends(durable, send -> true, List.of()));
+        }
+    },
+
+    /** A sibling that has as many own records as this node counts as having the same records. */
+    ACK_CHAIN_NOT_COMPARED(null, "sibling-has-another-branch") {
+        @Override
+        void delivered(SimProcess process, int shard, Input input) {
+            VersionVector own = process.view(shard).applied();
+            ReplicaId self = process.node.id;
+            if (input instanceof Input.PeerUp up && up.view().applied().seq(self) == own.seq(self)) {
+                process.front.region.acknowledged(process.node.clock.now(), up.peer(), shard, own);
+            }
+        }
+    },
+
+    ACK_OF_ANOTHER_REGION(null) {
+        @Override
+        void delivered(SimProcess process, int shard, Input input) {
+            if (input instanceof Input.Received received
+                    && received.message() instanceof Message.Ack ack
+                    && !received.from().isSiblingOf(process.node.id)) {
+                for (ReplicaId member : process.members().active()) {
+                    process.front.region.acknowledged(process.node.clock.now(), member, shard, ack.applied());
+                }
+            }
+        }
+    },
+
+    NO_ACKS_TIMEOUT(null) {
+        @Override
+        Region.Settings regionSettings(Region.Settings right) {
+            return new Region.Settings(right.acks(), NEVER, right.forwardTimeoutMillis(), right.heartbeatMillis());
+        }
+    },
+
+    NO_FAILOVER(null) {
+        @Override
+        Region.Settings regionSettings(Region.Settings right) {
+            return new Region.Settings(right.acks(), right.acksTimeoutMillis(), NEVER, right.heartbeatMillis());
+        }
+    },
+
+    /** A node tells its siblings only of changes, so a sibling that was silent once stays silent. */
+    STANDING_NOT_REPEATED(null, "home-is-slow-once") {
+        @Override
+        Region.Settings regionSettings(Region.Settings right) {
+            return new Region.Settings(right.acks(), right.acksTimeoutMillis(), right.forwardTimeoutMillis(), NEVER);
+        }
+    },
+
+    /** The home takes a forwarded tap at any time, with any stamp. */
+    FENCE_IGNORED(null, "failover-while-a-region-is-ahead") {
+        @Override
+        void forward(Forward.Builder forward) {
+            forward.setUntil(Fence.NONE.until().packed());
+        }
+    },
+
+    FAILOVER_BELOW_FENCE(null, "failover-from-a-home-that-is-ahead") {
+        @Override
+        Fence fence(Fence right) {
+            return new Fence(HybridTimestamp.ZERO, right.until());
+        }
+    },
+
+    /** A node stores only the receipts of its own taps. */
+    RECEIPTS_NOT_CARRIED(null) {
+        @Override
+        Outcome outcome(Outcome outcome, ReplicaId self) {
+            List<Receipt> own = outcome.receipts().stream()
+                    .filter(receipt -> self.equals(receipt.outcome().version().replica()))
+                    .toList();
+            return with(outcome, outcome.commit(), own);
+        }
+    },
+
+    RECEIPTS_NOT_READ(null) {
+        @Override
+        boolean readsReceipts() {
+            return false;
+        }
+    },
+
+    ALWAYS_OWN_HOME(null, "regions-without-faults") {
+        @Override
+        boolean forwards() {
+            return false;
+        }
+    },
+
     // The laws notice these only where disks are lost and replicas retired.
 
     OWN_LOG_NOT_COMPARED(BrokenRule.OWN_LOG_NOT_COMPARED, Course.DISASTERS, 100, ""),
@@ -282,6 +386,35 @@ enum Mutation {
         return outcome;
     }
 
+    Region.Settings regionSettings(Region.Settings right) {
+        return right;
+    }
+
+    /** Whether an entry node asks the region for the user's home. */
+    boolean forwards() {
+        return true;
+    }
+
+    /** May change a request on its way to a home. */
+    void forward(Forward.Builder forward) {}
+
+    /** The fence with which a node takes a tap. */
+    Fence fence(Fence right) {
+        return right;
+    }
+
+    boolean readsReceipts() {
+        return true;
+    }
+
+    /** Gives a durable step to the region, which holds its answers. */
+    void hold(SimRegion front, Now now, Outcome durable) {
+        front.region.durable(now, durable);
+    }
+
+    /** Sees an input on its way to a shard. */
+    void delivered(SimProcess process, int shard, Input input) {}
+
     private static ReplicaSettings with(ReplicaSettings right, int window, long relayGrace, long resend) {
         return new ReplicaSettings(
                 right.maxClockDriftMicros(),
@@ -298,9 +431,13 @@ enum Mutation {
     }
 
     private static Outcome with(Outcome outcome, UnaryOperator<Commit> change) {
+        return with(outcome, outcome.commit().map(change), outcome.receipts());
+    }
+
+    private static Outcome with(Outcome outcome, Optional<Commit> commit, List<Receipt> receipts) {
         return new Outcome(
-                outcome.commit().map(change),
-                outcome.receipts(),
+                commit,
+                receipts,
                 outcome.replies(),
                 outcome.sends(),
                 outcome.counts(),

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.ReplicaSettings;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
@@ -194,22 +195,42 @@ record Plan(
      *
      * @param count the most regions
      * @param delayMaxMicros the longest base delay of a frame within a region
+     * @param acks the durability that answers wait for
+     * @param acksTimeoutMillis the longest wait for the siblings' disks
+     * @param forwardTimeoutMillis the longest wait for one home
+     * @param waitMicros a longer wait of a tap counts as its age. Production allows 100 ms; with 1 ms it happens often
+     * @param keyedPercent taps with an idempotency key
      */
-    record Regions(int count, int delayMaxMicros) {
+    record Regions(
+            int count,
+            int delayMaxMicros,
+            Durability acks,
+            int acksTimeoutMillis,
+            int forwardTimeoutMillis,
+            int waitMicros,
+            int keyedPercent) {
         private static final List<String> NAMES = List.of("af", "ap", "ca", "eu", "me", "sa", "us", "za");
         private static final int SIBLINGS_PERCENT = 40;
 
-        static final Regions ONE_NODE_EACH = of(NAMES.size());
+        static final Regions ONE_NODE_EACH = new Regions(NAMES.size(), 500, Durability.REGION, 250, 150, 1_000, 0);
 
+        /** Regions with the settings of production. All taps have keys. */
         static Regions of(int count) {
-            return new Regions(count, 500);
+            return new Regions(count, 500, Durability.REGION, 250, 150, 100_000, 100);
         }
 
         /** Up to two or three nodes a region, or one. The number of nodes stays, and so does the schedule's cost. */
         static Regions draw(Seeded random, int nodes) {
             int size = random.pick(2, 2, 3);
             return random.chance(SIBLINGS_PERCENT)
-                    ? new Regions((nodes + size - 1) / size, random.pick(100, 500, 5_000))
+                    ? new Regions(
+                            (nodes + size - 1) / size,
+                            random.pick(100, 500, 5_000),
+                            random.chance(85) ? Durability.REGION : Durability.NODE,
+                            random.pick(30, 250, 250, 1_000),
+                            random.pick(20, 150, 150, 400),
+                            random.pick(1_000, 100_000),
+                            random.pick(0, 50, 100))
                     : ONE_NODE_EACH;
         }
 

@@ -128,7 +128,8 @@ final class Scenarios {
                     Scenarios::lostWriters));
 
     /** All scenarios, in the order of the command line's list. */
-    static final List<Scenario> ALL = Stream.of(SNAPSHOTS, GATEWAYS, crashes().toList(), PURGES, FORKS)
+    static final List<Scenario> ALL = Stream.of(
+                    SNAPSHOTS, GATEWAYS, crashes().toList(), PURGES, FORKS, RegionScenarios.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -2,13 +2,20 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Replica.Beginning;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -20,6 +27,7 @@ final class SimNode {
     final int index;
     final Timeline.Clock clock;
     final DiskFaults faults;
+    final Receipts receipts = new Receipts();
     ReplicaId id;
     List<String> peers;
     /** Whether the node began with an empty disk, and has not yet retired its former lives. */
@@ -232,6 +240,36 @@ final class SimNode {
         store = with;
         joins = joining;
         founds = false;
+    }
+
+    /**
+     * The receipts on the node's disk. The store in memory has no table for them. So each receipt remembers the applied
+     * vector of its commit, and is on a disk if that vector is.
+     */
+    static final class Receipts {
+        private record Row(Receipt receipt, int shard, VersionVector applied) {}
+
+        private final List<Row> rows = new ArrayList<>();
+
+        void commit(Outcome outcome) {
+            outcome.receipts()
+                    .forEach(receipt -> rows.add(new Row(
+                            receipt, outcome.view().shard(), outcome.view().applied())));
+        }
+
+        /** Drops the receipts of commits that a store has lost, or never had. */
+        void reload(MemoryNodeStore store) {
+            rows.removeIf(row -> !store.shard(row.shard()).state().applied().covers(row.applied()));
+        }
+
+        /** The receipt that wins among the durable ones for a key. */
+        Optional<Receipt> find(ReceiptKey key, List<ShardView> durable) {
+            return rows.stream()
+                    .filter(row -> row.receipt().key().equals(key))
+                    .filter(row -> durable.get(row.shard()).applied().covers(row.applied()))
+                    .map(Row::receipt)
+                    .reduce((held, next) -> next.replaces(held) ? next : held);
+        }
     }
 
     /** Makes the next commit or the next sync of the node's store fail, once. */

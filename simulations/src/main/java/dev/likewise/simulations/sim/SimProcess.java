@@ -9,9 +9,6 @@ import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
-import dev.likewise.replication.region.Durability;
-import dev.likewise.replication.region.Homes;
-import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.ShardView;
@@ -19,10 +16,8 @@ import dev.likewise.replication.store.StoreException;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -34,16 +29,17 @@ final class SimProcess implements LinkDriver {
 
     final SimNode node;
     final Seeded random;
+    final SimRegion front;
     private final World world;
     private final Gossip gossip;
     private final List<ShardView> views = new ArrayList<>();
     private final NavigableMap<Long, SimNetwork.End> ends = new TreeMap<>();
-    private final Set<Attempt> unanswered = new LinkedHashSet<>();
     private final StepScheduler steps;
     private final TapRecovery recovery;
     private MemberTable members;
     private boolean alive = true;
     private boolean storeWorks = true;
+    private boolean draining;
     private long pausedUntil;
     private long sendsAt;
 
@@ -65,15 +61,8 @@ final class SimProcess implements LinkDriver {
                 links.redialMaxMillis());
         Member addresses = new Member(0, List.of(node.address()), List.of(), false);
         recovery = new TapRecovery(world, this);
-        gossip = new Gossip(
-                settings,
-                node.id,
-                addresses,
-                members,
-                () -> List.copyOf(views),
-                random.generator(),
-                this,
-                new Region(Region.Settings.STANDARD, node.id, views.size(), new NoHome()));
+        front = new SimRegion(world, this);
+        gossip = new Gossip(settings, node.id, addresses, members, this::views, random.generator(), this, front.region);
     }
 
     void start() {
@@ -113,6 +102,10 @@ final class SimProcess implements LinkDriver {
         return members;
     }
 
+    List<ShardView> views() {
+        return List.copyOf(views);
+    }
+
     /** The view of a shard that was published last. */
     ShardView view(int shard) {
         return views.get(shard);
@@ -128,12 +121,18 @@ final class SimProcess implements LinkDriver {
         world.time.after(micros, () -> run(action));
     }
 
-    private void run(Runnable action) {
+    /** Runs an action now, or when a pause is over. */
+    void run(Runnable action) {
         if (alive && world.time.now() < pausedUntil) {
             world.time.after(pausedUntil - world.time.now(), () -> run(action));
         } else if (alive) {
             action.run();
         }
+    }
+
+    /** The end of the last pause, in virtual microseconds. */
+    long pausedUntil() {
+        return pausedUntil;
     }
 
     void pause(long micros) {
@@ -205,6 +204,7 @@ final class SimProcess implements LinkDriver {
 
     @Override
     public void deliver(int shard, Input input) {
+        world.mutation.delivered(this, shard, input);
         steps.writerOf(shard).put(shard, input);
     }
 
@@ -240,38 +240,28 @@ final class SimProcess implements LinkDriver {
 
     // ---- taps ----
 
-    void tap(Attempt attempt) {
-        if (isJoining() || members.isRetired(node.id)) {
-            attempt.end(Attempt.State.NOT_TAKEN);
-            return;
-        }
-        unanswered.add(attempt);
-        deliver(attempt);
+    boolean takesTaps() {
+        return !draining && !isJoining() && !members.isRetired(node.id);
     }
 
     void deliver(Input.Tap tap) {
         run(() -> deliver(world.shardOf(tap.key()), tap));
     }
 
-    void answer(Outcome.Reply reply) {
-        if (reply.tap() instanceof TapRecovery.Recovered recovered) {
-            recovery.answered(recovered, reply.result());
-        } else {
-            end((Attempt) reply.tap(), Attempt.State.ANSWERED);
+    void answer(Outcome durable) {
+        for (Outcome.Reply reply : durable.replies()) {
+            if (reply.tap() instanceof TapRecovery.Recovered recovered) {
+                recovery.answered(recovered, reply.result());
+            }
         }
+        front.durable(durable);
     }
 
     void fail(Input.Tap tap, Attempt.State how) {
         if (tap instanceof Attempt attempt) {
-            end(attempt, how);
+            attempt.end(how);
         } else {
             recovery.failed();
-        }
-    }
-
-    private void end(Attempt attempt, Attempt.State how) {
-        if (unanswered.remove(attempt)) {
-            attempt.end(how);
         }
     }
 
@@ -342,6 +332,7 @@ final class SimProcess implements LinkDriver {
     /** Handles all inputs, syncs, releases the effects and leaves the peers; false if the process crashed meanwhile. */
     boolean drainAndStop() {
         pausedUntil = 0;
+        draining = true;
         while (alive && storeWorks && !steps.isIdle()) {
             steps.finishNow();
         }
@@ -354,31 +345,6 @@ final class SimProcess implements LinkDriver {
     /** Ends the process at once. The outcome of unanswered taps is unknown. */
     void die() {
         alive = false;
-        List.copyOf(unanswered).forEach(attempt -> end(attempt, Attempt.State.UNKNOWN));
-    }
-
-    /** This process takes its own taps only, and tells its siblings that it is no home. */
-    private final class NoHome implements Region.Host {
-        @Override
-        public boolean isServing() {
-            return false;
-        }
-
-        @Override
-        public List<ShardView> views() {
-            return views;
-        }
-
-        @Override
-        public void answer(List<Outcome.Reply> replies, Durability durability) {}
-
-        @Override
-        public void serve(Region.Visit visit) {}
-
-        @Override
-        public void changed(Homes homes, List<Region.SiblingStatus> siblings) {}
-
-        @Override
-        public void count(Region.Forwarded outcome) {}
+        front.die();
     }
 }

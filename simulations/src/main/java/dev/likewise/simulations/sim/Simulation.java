@@ -97,6 +97,7 @@ class Simulation {
         awaitFreshness();
         expectQuiet();
         rest.check();
+        awaitHomes();
         consumers.forEach(FeedConsumer::finish);
         countEvents();
     }
@@ -124,6 +125,17 @@ class Simulation {
     final void countEvents() {
         world.counters.add(Counter.EVENTS, world.time.count());
         world.counters.add(Counter.VIRTUAL_MILLIS, world.time.millis());
+    }
+
+    /** A dead link may have to time out first, and a sibling that was silent needs its next heartbeat. */
+    final void awaitHomes() {
+        long bound = world.time.millis() + world.plan.healMillis(0);
+        while (!world.regionLaws.homesAgree()) {
+            if (world.time.millis() > bound) {
+                throw new LawBroken("after the heal the homes agree", state());
+            }
+            runFor(STEP_MILLIS);
+        }
     }
 
     /** Within a few heartbeats every node knows that it is up to date. */
@@ -255,6 +267,7 @@ class Simulation {
         void converge() {
             await(laws::isAtRest, BOUND_FACTOR * world.plan.healMillis(laws.commits()));
             laws.checkRest();
+            awaitHomes();
             countEvents();
         }
 

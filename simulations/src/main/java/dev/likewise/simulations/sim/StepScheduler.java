@@ -28,8 +28,6 @@ import java.util.stream.IntStream;
  * that happens in virtual time, which inputs share a step, and where the process crashes or its store fails.
  */
 final class StepScheduler implements Effects {
-    /** A longer wait of a tap counts as its age. A node in production allows far more; here it happens often. */
-    private static final long WAIT_MICROS = 1_000;
 
     private record ShardInput(int shard, Input input, long putAt) {}
 
@@ -38,6 +36,10 @@ final class StepScheduler implements Effects {
     private final List<Writer> writers = new ArrayList<>();
     private final Set<Integer> made = new HashSet<>();
     private final ArrayDeque<CommittedStep> waiting = new ArrayDeque<>();
+
+    /** The outcomes of the current release. The region needs them whole, also those without replies. */
+    private final List<Outcome> published = new ArrayList<>();
+
     private List<CommittedStep> underWay = List.of();
     private boolean busy;
     private boolean syncedEarly;
@@ -55,8 +57,10 @@ final class StepScheduler implements Effects {
     }
 
     /** Makes all replicas from what the store holds, which must be durable. */
-    void load(MemberTable members, Consumer<ShardView> published) {
-        writers.forEach(writer -> writer.driver.load(process.node.store(), members, published));
+    void load(MemberTable members, Consumer<ShardView> views) {
+        process.node.receipts.reload(process.node.store());
+        world.regionLaws.synced(process.node);
+        writers.forEach(writer -> writer.driver.load(process.node.store(), members, views));
     }
 
     private Stepper replica(int shard, MemberTable members, ShardReader store) {
@@ -64,7 +68,7 @@ final class StepScheduler implements Effects {
         Stepper replica = world.mutation.replica(
                 world.plan.replicas(), process.node.id, shard, members, store, process.node.beginning());
 
-        return new Judged(shard, replica, !made.add(shard));
+        return new Judged(shard, replica, !made.add(shard), members);
     }
 
     /** A replica whose steps are judged first, and then changed by the mutation under test. */
@@ -72,11 +76,13 @@ final class StepScheduler implements Effects {
         private final int shard;
         private final Stepper replica;
         private boolean madeAgain;
+        private MemberTable members;
 
-        private Judged(int shard, Stepper replica, boolean madeAgain) {
+        private Judged(int shard, Stepper replica, boolean madeAgain, MemberTable members) {
             this.shard = shard;
             this.replica = replica;
             this.madeAgain = madeAgain;
+            this.members = members;
         }
 
         @Override
@@ -90,6 +96,14 @@ final class StepScheduler implements Effects {
             madeAgain = false;
             Outcome outcome = replica.step(now, inputs);
             world.judge.stepped(process.node, shard, now, inputs, outcome);
+            boolean knowsSibling = members.hasSiblingOf(process.node.id);
+            for (Input input : inputs) {
+                if (input instanceof Input.Members heard) {
+                    members = heard.table();
+                    knowsSibling &= members.hasSiblingOf(process.node.id);
+                }
+            }
+            world.regionLaws.stepped(process.node, now, outcome, knowsSibling);
             return world.mutation.outcome(outcome, process.node.id);
         }
 
@@ -162,9 +176,9 @@ final class StepScheduler implements Effects {
             for (int i = 0; i < most && waiting() > 0; i++) {
                 boolean tap = others.isEmpty() || (!taps.isEmpty() && process.random.coin());
                 ShardInput next = (tap ? taps : others).removeFirst();
-                long waited = world.time.now() - next.putAt();
-                if (waited > WAIT_MICROS && next.input() instanceof Attempt attempt) {
-                    attempt.setWaited(waited);
+                if (next.input() instanceof Attempt attempt) {
+                    long waited = world.time.now() - next.putAt() + attempt.forwardedMicros;
+                    attempt.setWaited(waited > world.plan.regions().waitMicros() ? waited : 0);
                 }
                 driver.take(next.shard(), next.input());
             }
@@ -173,6 +187,9 @@ final class StepScheduler implements Effects {
         private void step() {
             try {
                 CommittedStep step = driver.step(process.node.clock.now(), this::commit);
+                if (process.isAlive()) {
+                    step.outcomes().forEach(process.node.receipts::commit);
+                }
                 if (process.isAlive() && !crashes(Point.AFTER_COMMIT, step.outcomes())) {
                     awaitSync(step);
                 }
@@ -255,6 +272,7 @@ final class StepScheduler implements Effects {
             process.node.faults.arm(true);
             if (CommittedStep.sync(steps, process.node.store())) {
                 world.judge.synced(process.node);
+                world.regionLaws.synced(process.node);
             }
             return true;
         } catch (StoreException e) {
@@ -273,6 +291,8 @@ final class StepScheduler implements Effects {
     public void publish(Outcome outcome) {
         if (process.isAlive()) {
             world.judge.released(process.node, outcome);
+            world.regionLaws.released(process, outcome);
+            published.add(outcome);
             outcome.faults().forEach(process::blamed);
             process.publish(outcome.view());
             crashes(Point.BETWEEN_EFFECTS, List.of(outcome));
@@ -282,7 +302,8 @@ final class StepScheduler implements Effects {
     @Override
     public void answer(List<Outcome.Reply> replies) {
         if (process.isAlive()) {
-            replies.forEach(process::answer);
+            published.forEach(process::answer);
+            published.clear();
             crashes(Point.BETWEEN_EFFECTS, List.of());
         }
     }

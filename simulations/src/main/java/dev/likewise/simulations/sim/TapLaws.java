@@ -42,7 +42,7 @@ final class TapLaws {
                 stamped(node, shard, now, attempt);
             } else {
                 require(
-                        attempt.isLate() || reply.result().kind() == TapResult.Kind.CLOCK_REFUSED,
+                        attempt.isLate() || attempt.isRefused() || !attempt.writes(),
                         "only a late tap is superseded",
                         node,
                         shard,
@@ -95,7 +95,7 @@ final class TapLaws {
         attempt.committed(seq);
         log.tap(attempt);
         require(
-                attempt.isLate() || attempt.time().compareTo(log.promised()) > 0,
+                attempt.isBackdated() || attempt.time().compareTo(log.promised()) > 0,
                 "later taps get larger stamps than the time that others were told is complete",
                 node,
                 shard,

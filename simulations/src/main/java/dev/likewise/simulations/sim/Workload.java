@@ -2,17 +2,21 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.TapOutcome;
 import dev.likewise.simulations.sim.Counters.Counter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Users who tap, wait for answers, give up, and try again at another node. */
 final class Workload {
     private static final int RETRIES_MAX = 3;
+    private static final int RETRY_IN_REGION_PERCENT = 75;
     private static final int PATIENCE_MAX_MILLIS = 2_000;
 
     /** What a user knows about one key. */
@@ -27,7 +31,6 @@ final class Workload {
     private final World world;
     private final Plan.Work plan;
     private final Seeded random;
-    private final List<Attempt> attempts = new ArrayList<>();
     private final NavigableMap<RegisterKey, Client> clients = new TreeMap<>();
     private boolean over;
     private int planned;
@@ -62,90 +65,109 @@ final class Workload {
         RegisterKey key = RegisterKey.like("p" + post, "u" + user);
         int node = random.chance(plan.homePercent()) ? user % world.plan.nodes() : random.below(world.plan.nodes());
         long age = random.chance(plan.latePercent()) ? random.between(1, 2_000_000) : 0;
-        tap(key, random.chance(plan.likePercent()), node, age, random.chance(plan.sessionPercent()));
+        tap(key, random.chance(plan.likePercent()), balanced(node), age, random.chance(plan.sessionPercent()));
     }
 
-    /** One tap of a user, with retries. */
-    void tap(RegisterKey key, boolean present, int node, long ageMicros, boolean withSession) {
+    /** One tap of a user, with retries. Returns the first request. */
+    Request tap(RegisterKey key, boolean present, int node, long ageMicros, boolean withSession) {
         world.counters.increment(Counter.TAPS);
         Client client = clients.computeIfAbsent(key, first -> new Client());
         client.clean &= client.open == 0 && ageMicros == 0 && (withSession || !client.any);
         client.last = present;
         client.any = true;
-        submit(key, present, node, ageMicros, withSession ? client.session : HybridTimestamp.ZERO, RETRIES_MAX);
+        Optional<ReceiptKey> receiptKey = random.chance(world.plan.regions().keyedPercent())
+                ? Optional.of(new ReceiptKey(0, world.requests.size()))
+                : Optional.empty();
+        HybridTimestamp session = withSession ? client.session : HybridTimestamp.ZERO;
+        return submit(new Request.Tap(key, present, session, ageMicros, receiptKey), node, RETRIES_MAX);
     }
 
-    private void submit(RegisterKey key, boolean present, int node, long age, HybridTimestamp session, int retries) {
-        Client client = clients.get(key);
+    /** Sends a tap once more, as a client does that has missed the answer. */
+    Request repeat(Request request, int node) {
+        clients.get(request.tap.key()).clean = false;
+        return submit(request.tap, node, 0);
+    }
+
+    private Request submit(Request.Tap tap, int node, int retries) {
+        Client client = clients.get(tap.key());
         client.open++;
         boolean lost = random.chance(plan.lostAnswerPercent());
-        Attempt[] mine = new Attempt[1];
         boolean[] over = {false};
         Runnable retry = () -> {
             if (!over[0]) {
                 over[0] = true;
-                retry(mine[0], retries);
+                retry(tap, node, retries);
             }
         };
-        Runnable done = () -> world.time.after(random.below(1_000), () -> {
-            if (lost && mine[0].state() == Attempt.State.ANSWERED) {
+        Consumer<Request> done = ended -> world.time.after(random.below(1_000), () -> {
+            if (lost && ended.answer() != null) {
                 client.clean = false;
-            } else if (!over[0] && mine[0].state() == Attempt.State.ANSWERED) {
+            } else if (!over[0] && ended.answer() != null) {
                 over[0] = true;
-                answered(client, mine[0]);
+                answered(client, ended.answer());
             } else {
                 retry.run();
             }
         });
-        mine[0] = new Attempt(key, present, session, age, node, done);
-        attempts.add(mine[0]);
-        world.time.after(random.below(2_000), () -> arrive(mine[0]));
+        Request request = new Request(world.requests.size(), tap, node, done);
+        world.requests.add(request);
+        world.time.after(random.below(2_000), () -> arrive(request));
         world.time.afterMillis(random.between(200, PATIENCE_MAX_MILLIS), retry);
+        return request;
     }
 
-    private void arrive(Attempt attempt) {
-        SimProcess process = world.node(attempt.node).process();
+    private void arrive(Request request) {
+        SimProcess process = world.node(request.entry).process();
         if (process == null) {
-            attempt.end(Attempt.State.NOT_TAKEN);
+            request.end(null);
         } else {
-            process.tap(attempt);
+            process.front.enter(request);
         }
     }
 
     private void answered(Client client, Attempt attempt) {
         client.open--;
         world.counters.increment(Counter.ANSWERED);
-        if (attempt.isWritten()) {
-            client.session = HybridTimestamp.max(client.session, attempt.time());
-        } else {
-            client.clean = false;
+        client.clean &= attempt.isWritten() && !world.regionLaws.isFenceTooFarAhead(attempt);
+        if (!attempt.isRefused() && attempt.outcome().kind() != TapOutcome.Kind.SUPERSEDED) {
+            client.session = HybridTimestamp.max(
+                    client.session, attempt.outcome().version().time());
         }
     }
 
-    private void retry(Attempt attempt, int retries) {
-        Client client = clients.get(attempt.key());
+    private void retry(Request.Tap tap, int failedAt, int retries) {
+        Client client = clients.get(tap.key());
         client.open--;
         client.clean = false;
         world.counters.increment(Counter.UNKNOWN);
         if (retries > 0 && !over && random.chance(plan.retryPercent())) {
             world.counters.increment(Counter.RETRIES);
-            int node = random.below(world.plan.nodes());
-            submit(attempt.key(), attempt.present(), node, attempt.age, attempt.session(), retries - 1);
+            boolean stays = world.plan.hasSiblings() && random.chance(RETRY_IN_REGION_PERCENT);
+            submit(tap, stays ? balanced(failedAt) : random.below(world.plan.nodes()), retries - 1);
         }
+    }
+
+    /** Any node in the region of this one, as a load balancer chooses it. */
+    private int balanced(int node) {
+        return world.plan.hasSiblings() ? random.pick(world.regionOf(world.node(node))).index : node;
     }
 
     void stopRetrying() {
         over = true;
     }
 
-    /** All taps so far, each retry as one of its own. */
+    /** The attempts of all requests so far. */
     List<Attempt> attempts() {
-        return attempts;
+        return world.requests.stream()
+                .flatMap(request -> request.attempts.stream())
+                .toList();
     }
 
     /** Whether no tap is under way or planned. */
     boolean isIdle() {
-        return planned == 0 && attempts.stream().noneMatch(attempt -> attempt.state() == Attempt.State.PENDING);
+        return planned == 0
+                && world.requests.stream().noneMatch(Request::isPending)
+                && attempts().stream().noneMatch(attempt -> attempt.state() == Attempt.State.PENDING);
     }
 
     /** Of each key, the written tap with the highest stamp. */

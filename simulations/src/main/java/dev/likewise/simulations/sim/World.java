@@ -51,6 +51,11 @@ final class World {
     final Counters counters = new Counters();
     final Story story;
     final List<SimNode> nodes = new ArrayList<>();
+
+    /** All requests so far, each retry as one of its own. */
+    final List<Request> requests = new ArrayList<>();
+
+    final RegionLaws regionLaws = new RegionLaws(this);
     final Laws laws;
 
     /** {@link #laws}, or {@link DisasterLaws} where disks are lost. */

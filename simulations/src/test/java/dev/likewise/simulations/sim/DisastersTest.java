@@ -1,7 +1,9 @@
 package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.likewise.replication.region.Durability;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.Simulation.Course;
 import org.junit.jupiter.api.Test;
@@ -24,13 +26,40 @@ class DisastersTest {
             assertThat(counters.of(counter)).as(counter.name()).isPositive();
         }
         assertThat(counters.of(Counter.RECOVERED)).isPositive();
+        for (Counter counter : new Counter[] {
+            Counter.FORWARDED, Counter.DECLINED, Counter.FAILOVERS, Counter.REPLAYS, Counter.LOST_AFTER_ANSWER
+        }) {
+            assertThat(counters.of(counter)).as(counter.name()).isPositive();
+        }
     }
 
     /** In it a node starts over and loses its disk before it has joined: nobody else knows that its former life is over. */
     @Test
     void whoLosesItsDiskWhileItStartsOverIsRetiredWithItsFormerLife() {
-        assertThat(Swarm.run(638_558_848L, Course.DISASTERS, Mutation.NONE, new Counters()))
+        Counters counters = new Counters();
+        assertThat(Swarm.run(638_558_848L, Course.DISASTERS, Mutation.NONE, counters))
                 .isEmpty();
+        assertThat(counters.of(Counter.LOST_STARTING_OVER))
+                .as("the seed still shows this")
+                .isPositive();
+    }
+
+    /** No mutation reaches this law, because another law notices a false answer at once. So the test forges one. */
+    @Test
+    void lostTapWithTheDurabilityRegionIsNoticed() {
+        Cluster cluster = new Cluster(Plan.calm(2).with(Plan.Regions.of(1)), Course.DISASTERS, Mutation.NONE, 1, false);
+        cluster.run(1_000);
+        cluster.isolate(0);
+        cluster.like(0, "ann");
+        cluster.run(2_000);
+        cluster.world.requests.get(0).answer().answer(Durability.REGION);
+        cluster.lose(0);
+        cluster.retire(1, cluster.world.node(0).id);
+
+        assertThatExceptionOfType(LawBroken.class)
+                .isThrownBy(cluster::converge)
+                .extracting(LawBroken::law)
+                .isEqualTo("no tap with the durability region is lost with one disk");
     }
 
     @Test

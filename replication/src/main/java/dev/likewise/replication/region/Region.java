@@ -256,9 +256,10 @@ public final class Region {
     public void tick(Now now) {
         catchUp(now);
         shards.forEach(acks -> acks.release(now.ticks()));
+        // If this node's disk has just failed, the home waits for it in vain. And this node could only refuse the tap.
+        long patience = settings.forwardTimeoutMillis() + (host.isServing() ? 0 : settings.acksTimeoutMillis());
         List<Try> late = new ArrayList<>();
-        while (!tries.isEmpty()
-                && now.ticks() - tries.firstEntry().getValue().sentAt() >= settings.forwardTimeoutMillis()) {
+        while (!tries.isEmpty() && now.ticks() - tries.firstEntry().getValue().sentAt() >= patience) {
             late.add(tries.pollFirstEntry().getValue());
         }
         late.forEach(one -> one.home().silent = true);

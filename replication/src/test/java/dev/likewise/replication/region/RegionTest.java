@@ -262,6 +262,17 @@ class RegionTest {
     }
 
     @Test
+    void aNodeThatCannotTakeATapWaitsWhileTheHomeWaitsForItsDisk() {
+        link(B);
+        Errand errand = forward(B, A);
+        host.serving = false;
+        region.tick(at(399));
+        assertThat(errand.ends).isEmpty();
+        region.tick(at(400));
+        assertThat(errand.ends).containsExactly(Fence.above(time(150)));
+    }
+
+    @Test
     void aHomeThatDeclinesCostsNoWaitAndNoFence() {
         link(B);
         Errand errand = forward(B, A);

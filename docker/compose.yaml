@@ -1,8 +1,5 @@
-# Three regions on one machine. Each has its own network, and one more network carries the links. To cut a region off:
-#
-#   docker network disconnect likewise_wan likewise_eu_1
-#
-# docker/README.md says how to begin.
+# Three regions on one machine. Each region has two nodes, a load balancer and its own network. One more network carries
+# the links between the regions. docker/README.md says how to begin, and how to cut a region off.
 version: "3.8"
 
 x-node: &node
@@ -15,9 +12,12 @@ x-node: &node
     - --gossip-tls-cert-file=/run/secrets/certificate
     - --gossip-tls-key-file=/run/secrets/key
     - --gossip-tls-ca-file=/run/secrets/authority
-    - --peer=us.wan:9080
-    - --peer=eu.wan:9080
-    - --peer=ap.wan:9080
+    - --peer=us-1:9080
+    - --peer=us-2:9080
+    - --peer=eu-1:9080
+    - --peer=eu-2:9080
+    - --peer=ap-1:9080
+    - --peer=ap-2:9080
   read_only: true
   # Netty unpacks its native library here.
   tmpfs: ["/tmp:exec,size=64m"]
@@ -29,55 +29,126 @@ x-node: &node
 
 x-environment: &environment
   LIKEWISE_CLUSTER: prod
-  # The cluster starts when two of the three founders have met. A node that has lost its volume joins the others.
-  LIKEWISE_FOUND: "true"
   LIKEWISE_LOG_FORMAT: json
   LIKEWISE_BACKUP_DIR: /backups
 
+x-balancer: &balancer
+  image: ${HAPROXY_IMAGE:-haproxy:2.6}
+  volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  restart: unless-stopped
+
+# The first node of each region is a founder, and the second node joins. A node that has lost its volume joins too.
+# Both nodes of a region use the region's certificate, and tell clients the address of the region's balancer.
 services:
   us:
+    <<: *balancer
+    environment: {REGION: us}
+    ports: ["127.0.0.1:8080:8080"]
+    networks:
+      us: {ipv4_address: 10.213.0.200}
+
+  us-1:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_FOUND: "true"
+      LIKEWISE_REGION: us
+      LIKEWISE_NAME: us-1
+      LIKEWISE_ADVERTISE_GOSSIP: us-1:9080
+      LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8080
+      LIKEWISE_TRUSTED_PROXIES: 10.213.0.200
+    volumes: ["us:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8280:8080", "127.0.0.1:7080:7080"]
+    networks: [us, wan]
+    secrets: [jwt, admin, authority, {source: us-certificate, target: certificate}, {source: us-key, target: key}]
+
+  us-2:
     <<: *node
     environment:
       <<: *environment
       LIKEWISE_REGION: us
-      LIKEWISE_NAME: us-1
-      LIKEWISE_ADVERTISE_GOSSIP: us.wan:9080
+      LIKEWISE_NAME: us-2
+      LIKEWISE_ADVERTISE_GOSSIP: us-2:9080
       LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8080
-    volumes: ["us:/data", "backups:/backups"]
-    ports: ["127.0.0.1:8080:8080", "127.0.0.1:7080:7080"]
-    networks:
-      us:
-      wan: {aliases: [us.wan]}
+      LIKEWISE_TRUSTED_PROXIES: 10.213.0.200
+    volumes: ["us-2:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8283:8080", "127.0.0.1:7083:7080"]
+    networks: [us, wan]
     secrets: [jwt, admin, authority, {source: us-certificate, target: certificate}, {source: us-key, target: key}]
 
   eu:
+    <<: *balancer
+    environment: {REGION: eu}
+    ports: ["127.0.0.1:8081:8080"]
+    networks:
+      eu: {ipv4_address: 10.213.1.200}
+
+  eu-1:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_FOUND: "true"
+      LIKEWISE_REGION: eu
+      LIKEWISE_NAME: eu-1
+      LIKEWISE_ADVERTISE_GOSSIP: eu-1:9080
+      LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8081
+      LIKEWISE_TRUSTED_PROXIES: 10.213.1.200
+    volumes: ["eu:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8281:8080", "127.0.0.1:7081:7080"]
+    networks: [eu, wan]
+    secrets: [jwt, admin, authority, {source: eu-certificate, target: certificate}, {source: eu-key, target: key}]
+
+  eu-2:
     <<: *node
     environment:
       <<: *environment
       LIKEWISE_REGION: eu
-      LIKEWISE_NAME: eu-1
-      LIKEWISE_ADVERTISE_GOSSIP: eu.wan:9080
+      LIKEWISE_NAME: eu-2
+      LIKEWISE_ADVERTISE_GOSSIP: eu-2:9080
       LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8081
-    volumes: ["eu:/data", "backups:/backups"]
-    ports: ["127.0.0.1:8081:8080", "127.0.0.1:7081:7080"]
-    networks:
-      eu:
-      wan: {aliases: [eu.wan]}
+      LIKEWISE_TRUSTED_PROXIES: 10.213.1.200
+    volumes: ["eu-2:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8284:8080", "127.0.0.1:7084:7080"]
+    networks: [eu, wan]
     secrets: [jwt, admin, authority, {source: eu-certificate, target: certificate}, {source: eu-key, target: key}]
 
   ap:
+    <<: *balancer
+    environment: {REGION: ap}
+    ports: ["127.0.0.1:8082:8080"]
+    networks:
+      ap: {ipv4_address: 10.213.2.200}
+
+  ap-1:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_FOUND: "true"
+      LIKEWISE_REGION: ap
+      LIKEWISE_NAME: ap-1
+      LIKEWISE_ADVERTISE_GOSSIP: ap-1:9080
+      LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8082
+      LIKEWISE_TRUSTED_PROXIES: 10.213.2.200
+    volumes: ["ap:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8282:8080", "127.0.0.1:7082:7080"]
+    networks: [ap, wan]
+    secrets: [jwt, admin, authority, {source: ap-certificate, target: certificate}, {source: ap-key, target: key}]
+
+  ap-2:
     <<: *node
     environment:
       <<: *environment
       LIKEWISE_REGION: ap
-      LIKEWISE_NAME: ap-1
-      LIKEWISE_ADVERTISE_GOSSIP: ap.wan:9080
+      LIKEWISE_NAME: ap-2
+      LIKEWISE_ADVERTISE_GOSSIP: ap-2:9080
       LIKEWISE_ADVERTISE_HTTP: http://127.0.0.1:8082
-    volumes: ["ap:/data", "backups:/backups"]
-    ports: ["127.0.0.1:8082:8080", "127.0.0.1:7082:7080"]
-    networks:
-      ap:
-      wan: {aliases: [ap.wan]}
+      LIKEWISE_TRUSTED_PROXIES: 10.213.2.200
+    volumes: ["ap-2:/data", "backups:/backups"]
+    ports: ["127.0.0.1:8285:8080", "127.0.0.1:7085:7080"]
+    networks: [ap, wan]
     secrets: [jwt, admin, authority, {source: ap-certificate, target: certificate}, {source: ap-key, target: key}]
 
   # Uses the regions' own networks, so that it can still scrape a region that is cut off.
@@ -105,16 +176,23 @@ services:
 
 volumes:
   us:
+  us-2:
   eu:
+  eu-2:
   ap:
+  ap-2:
   # Shared by all regions here. Real regions have one each.
   backups:
   prometheus:
 
 networks:
+  # The subnets are fixed, because the nodes trust their balancer by its address.
   us:
+    ipam: {config: [{subnet: 10.213.0.0/24}]}
   eu:
+    ipam: {config: [{subnet: 10.213.1.0/24}]}
   ap:
+    ipam: {config: [{subnet: 10.213.2.0/24}]}
   # Grafana asks Prometheus here, and reaches no node.
   watch:
   # Connects the regions. Without it, they are cut off from each other, and continue to serve.

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Creates the secrets for a cluster: a certificate authority, a certificate for each region, the secret for users'
 # tokens, and the token of the admin ports. Writes them to a directory outside the image, or to SECRETS if that is set.
+# All nodes of a region use the same certificate.
 # Only for trying things out. In production, your own authority issues and renews the certificates.
 # Usage: secrets.sh CLUSTER REGION… Needs openssl.
 set -eu

@@ -1,5 +1,5 @@
-# One region of a cluster. Replace REGION and the names of the other regions, and apply this file in each region's own
-# Kubernetes cluster.
+# One region of three nodes. Replace REGION, the domain likewise.example and the names of the other regions. Apply this
+# file in each region's own Kubernetes cluster.
 #
 #   sed 's/REGION/eu/g' docker/kubernetes/region.yaml | kubectl apply -f -
 #
@@ -7,6 +7,7 @@
 # certificate names spiffe://prod/REGION, see docs/security.md.
 # The first start of the whole cluster needs LIKEWISE_FOUND=true in one region or in all. Remove it afterwards.
 # Otherwise two regions that lose their volumes at once, and reach no other region, would start a new cluster.
+# If an ingress is in front of the service likewise, set LIKEWISE_TRUSTED_PROXIES, see docs/load-balancers.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,17 +18,56 @@ spec:
   ports:
     - {name: http, port: 8080, targetPort: http}
 ---
-# Other regions connect to this service. It needs an address that they can reach from their networks.
+# Gives each pod a name inside Kubernetes, such as likewise-0.likewise-nodes. Operators and consumers of events need it.
 apiVersion: v1
 kind: Service
 metadata:
-  name: likewise-gossip
+  name: likewise-nodes
+  labels: {app.kubernetes.io/name: likewise}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: likewise}
+  ports:
+    - {name: http, port: 8080, targetPort: http}
+    - {name: admin, port: 7080, targetPort: admin}
+---
+# Each pod has its own service for links, because a peer connects to one certain node. Point the DNS name
+# likewise-0.REGION.likewise.example at this service, and do the same for the next two. All regions must reach them.
+apiVersion: v1
+kind: Service
+metadata:
+  name: likewise-0-gossip
   labels: {app.kubernetes.io/name: likewise}
 spec:
   type: LoadBalancer
   # Peers must reach a node before it is ready, because it may join through a peer that connects to it.
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: likewise}
+  selector: {app.kubernetes.io/name: likewise, statefulset.kubernetes.io/pod-name: likewise-0}
+  ports:
+    - {name: gossip, port: 9080, targetPort: gossip}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: likewise-1-gossip
+  labels: {app.kubernetes.io/name: likewise}
+spec:
+  type: LoadBalancer
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: likewise, statefulset.kubernetes.io/pod-name: likewise-1}
+  ports:
+    - {name: gossip, port: 9080, targetPort: gossip}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: likewise-2-gossip
+  labels: {app.kubernetes.io/name: likewise}
+spec:
+  type: LoadBalancer
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: likewise, statefulset.kubernetes.io/pod-name: likewise-2}
   ports:
     - {name: gossip, port: 9080, targetPort: gossip}
 ---
@@ -36,7 +76,7 @@ kind: PodDisruptionBudget
 metadata:
   name: likewise
 spec:
-  # Each region has one node. Move only one node at a time; the other regions serve meanwhile.
+  # Two of three nodes stay, so each tap still reaches two disks.
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: likewise}
@@ -47,9 +87,14 @@ metadata:
   name: likewise
   labels: {app.kubernetes.io/name: likewise}
 spec:
-  serviceName: likewise
-  # A replica belongs to one disk. This version supports one node in a region.
-  replicas: 1
+  serviceName: likewise-nodes
+  # A further pod needs its own service for links. Retire the replica of a pod that you remove for good.
+  replicas: 3
+  # An empty node is not ready before it has met a peer, so no pod may wait for another one to start.
+  # Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  # Time for a restarted node to catch up with its siblings before an update stops the next node.
+  minReadySeconds: 30
   selector:
     matchLabels: {app.kubernetes.io/name: likewise}
   template:
@@ -64,6 +109,19 @@ spec:
       enableServiceLinks: false
       # Time for the node to answer running taps and tell its peers before it stops.
       terminationGracePeriodSeconds: 60
+      # Two copies of a tap help only if they do not fail together. The machines need the label of their zone.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: likewise}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: likewise}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -81,14 +139,20 @@ spec:
             - --gossip-tls-cert-file=/run/likewise/link/tls.crt
             - --gossip-tls-key-file=/run/likewise/link/tls.key
             - --gossip-tls-ca-file=/run/likewise/link/ca.crt
-            - --advertise-gossip=REGION.likewise.example:9080
-            - --peer=us.likewise.example:9080
-            - --peer=eu.likewise.example:9080
-            - --peer=ap.likewise.example:9080
+            - --advertise-http=https://REGION.likewise.example
+            - --advertise-gossip=$(LIKEWISE_NAME).REGION.likewise.example:9080
+            # Time for services and ingresses to learn that this pod stops. The node still answers meanwhile.
+            - --drain-notice=10s
+            # One node of each region, and all siblings. These peers tell the node about the other nodes.
+            - --peer=likewise-0.us.likewise.example:9080
+            - --peer=likewise-0.eu.likewise.example:9080
+            - --peer=likewise-0.ap.likewise.example:9080
+            - --peer=likewise-1.REGION.likewise.example:9080
+            - --peer=likewise-2.REGION.likewise.example:9080
           env:
             - {name: LIKEWISE_CLUSTER, value: prod}
             - {name: LIKEWISE_REGION, value: REGION}
-            - {name: LIKEWISE_NAME, value: REGION-1}
+            - {name: LIKEWISE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: LIKEWISE_BACKUP_DIR, value: /backups}
           ports:
             - {name: http, containerPort: 8080}
@@ -103,8 +167,8 @@ spec:
             httpGet: {path: /healthz, port: admin}
             periodSeconds: 10
             failureThreshold: 3
-          # Checks reads only. A pod with a full disk still serves counts, and refuses taps itself. With ?for=writes
-          # here, the region would serve nothing.
+          # Checks reads only. A pod with a full disk still serves counts, and forwards taps to a sibling. With
+          # ?for=writes here, a region whose disks are all full would serve nothing.
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 2

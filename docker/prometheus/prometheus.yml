@@ -1,4 +1,4 @@
-# Scrapes the three regions of docker/compose.yaml and loads the alerts. DeploymentTest checks that the files agree.
+# Scrapes the six nodes of docker/compose.yaml and loads the alerts. DeploymentTest checks that the files agree.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -12,4 +12,5 @@ scrape_configs:
     authorization:
       credentials_file: /run/secrets/admin
     static_configs:
-      - targets: ["us:7080", "eu:7080", "ap:7080"]
+      # Each node, not the balancers: a node reports only its own metrics.
+      - targets: ["us-1:7080", "us-2:7080", "eu-1:7080", "eu-2:7080", "ap-1:7080", "ap-2:7080"]

@@ -3,6 +3,7 @@ package dev.likewise.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.config.NodeConfig;
@@ -25,6 +26,8 @@ class DeploymentTest {
             NodeConfig.of("c", "r", "n", Path.of("d")).effective().keySet();
     private static final Set<String> MADE_BY_SECRETS = Set.of(
             "jwt.secret", "admin.token", "authority.pem", "us.pem", "us.key", "eu.pem", "eu.key", "ap.pem", "ap.key");
+    private static final List<String> NODES = List.of("us-1", "us-2", "eu-1", "eu-2", "ap-1", "ap-2");
+    private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
 
     @TempDir
     Path dir;
@@ -97,27 +100,54 @@ class DeploymentTest {
                         .forEachRemaining(network -> assertThat(networks).contains(network));
             }
         }
-        for (String region : List.of("us", "eu", "ap")) {
-            JsonNode service = compose.at("/services/" + region);
-            assertThat(service.at("/environment/LIKEWISE_REGION").asText()).isEqualTo(region);
-            assertThat(texts(service.at("/networks/wan/aliases"))).containsExactly(region + ".wan");
-            assertThat(texts(compose.at("/x-node/command"))).contains("--peer=" + region + ".wan:9080");
+        assertThat(DOCKER.resolve(compose.at("/x-balancer/volumes/0").asText().split(":")[0]))
+                .exists();
+    }
+
+    @Test
+    void composeHasTwoNodesBehindTheBalancerOfEachRegion() throws IOException {
+        JsonNode compose = documents("compose.yaml").get(0);
+        assertThat(NODES.stream()
+                        .map(node ->
+                                compose.at("/services/" + node + "/volumes/0").asText()))
+                .allMatch(volume -> volume.endsWith(":/data"))
+                .doesNotHaveDuplicates();
+        assertThat(compose.findValues("ports").stream()
+                        .flatMap(ports -> texts(ports).stream())
+                        .map(port -> port.split(":")[1]))
+                .doesNotHaveDuplicates();
+        for (String node : NODES) {
+            String region = node.split("-")[0];
+            JsonNode service = compose.at("/services/" + node);
+            JsonNode balancer = compose.at("/services/" + region);
+            JsonNode environment = service.path("environment");
+            assertThat(environment.path("LIKEWISE_REGION").asText()).isEqualTo(region);
+            assertThat(environment.path("LIKEWISE_NAME").asText()).isEqualTo(node);
+            assertThat(environment.path("LIKEWISE_ADVERTISE_GOSSIP").asText()).isEqualTo(node + ":9080");
+            assertThat(texts(service.path("networks"))).containsExactly(region, "wan");
+            assertThat(texts(compose.at("/x-node/command"))).contains("--peer=" + node + ":9080");
+            assertThat(service.findValuesAsText("source")).containsExactly(region + "-certificate", region + "-key");
+            assertThat(balancer.at("/environment/REGION").asText()).isEqualTo(region);
+            assertThat(environment.required("LIKEWISE_TRUSTED_PROXIES"))
+                    .isEqualTo(balancer.at("/networks/" + region + "/ipv4_address"));
+            assertThat(environment.path("LIKEWISE_ADVERTISE_HTTP").asText())
+                    .isEqualTo("http://" + balancer.at("/ports/0").asText().replaceFirst(":8080$", ""));
             List<String> own = new ArrayList<>();
-            service.path("environment").fieldNames().forEachRemaining(own::add);
+            environment.fieldNames().forEachRemaining(own::add);
             own.remove("<<");
             requireKnown(service.path("command"), own);
         }
     }
 
     @Test
-    void prometheusSeesEveryRegionAndIsNotCutOffWithIt() throws Exception {
+    void prometheusSeesEveryNodeAndIsNotCutOffWithIt() throws Exception {
         JsonNode compose = documents("compose.yaml").get(0);
         JsonNode config = documents("prometheus/prometheus.yml").get(0);
         List<String> networks = texts(compose.at("/services/prometheus/networks"));
 
         assertThat(networks).contains("us", "eu", "ap").doesNotContain("wan");
         assertThat(texts(config.at("/scrape_configs/0/static_configs/0/targets")))
-                .containsExactly("us:7080", "eu:7080", "ap:7080");
+                .isEqualTo(NODES.stream().map(node -> node + ":7080").toList());
         assertThat(config.at("/scrape_configs/0/authorization/credentials_file").asText())
                 .isEqualTo("/run/secrets/admin");
         assertThat(texts(compose.at("/services/prometheus/secrets"))).containsExactly("admin");
@@ -165,7 +195,9 @@ class DeploymentTest {
         for (JsonNode service : documents) {
             if (service.path("kind").asText().equals("Service")) {
                 services.add(service.at("/metadata/name").asText());
-                assertThat(service.at("/spec/selector")).isEqualTo(labels);
+                ObjectNode selector = service.at("/spec/selector").deepCopy();
+                selector.remove(POD_NAME);
+                assertThat(selector).isEqualTo(labels);
                 service.at("/spec/ports")
                         .forEach(port -> assertThat(ports)
                                 .contains(port.path("targetPort").asText()));
@@ -193,6 +225,45 @@ class DeploymentTest {
         List<String> environment = new ArrayList<>();
         container.path("env").forEach(one -> environment.add(one.path("name").asText()));
         requireKnown(container.path("args"), environment);
+    }
+
+    @Test
+    void twoPodsStayWhenOneIsMovedOrAZoneFails() throws IOException {
+        List<JsonNode> documents = documents("kubernetes/region.yaml");
+        JsonNode set = only(documents, "StatefulSet");
+        JsonNode spread = set.at("/spec/template/spec/topologySpreadConstraints/0");
+
+        assertThat(set.at("/spec/replicas").asInt()).isEqualTo(3);
+        assertThat(only(documents, "PodDisruptionBudget")
+                        .at("/spec/maxUnavailable")
+                        .asInt())
+                .isEqualTo(1);
+        assertThat(spread.path("topologyKey").asText()).isEqualTo("topology.kubernetes.io/zone");
+        assertThat(spread.path("maxSkew").asInt()).isEqualTo(1);
+        assertThat(spread.at("/labelSelector/matchLabels")).isEqualTo(set.at("/spec/template/metadata/labels"));
+    }
+
+    @Test
+    void peersReachEachPodBeforeItIsReady() throws IOException {
+        List<JsonNode> documents = documents("kubernetes/region.yaml");
+        JsonNode set = only(documents, "StatefulSet");
+        JsonNode container = set.at("/spec/template/spec/containers/0");
+
+        assertThat(documents)
+                .filteredOn(one -> one.findValuesAsText("targetPort").contains("gossip"))
+                .allMatch(
+                        service -> service.at("/spec/publishNotReadyAddresses").asBoolean())
+                .extracting(
+                        service -> service.at("/spec/selector").path(POD_NAME).asText())
+                .containsExactly("likewise-0", "likewise-1", "likewise-2");
+        assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(container.path("env"))
+                .filteredOn(variable -> variable.path("name").asText().equals("LIKEWISE_NAME"))
+                .extracting(
+                        variable -> variable.at("/valueFrom/fieldRef/fieldPath").asText())
+                .containsExactly("metadata.name");
+        assertThat(texts(container.path("args")))
+                .anyMatch(one -> one.startsWith("--advertise-gossip=$(LIKEWISE_NAME)."));
     }
 
     /** Each mount has its volume, and each file that an argument names is below a mount. */

@@ -1,22 +1,35 @@
 # Alerts for nodes of Likewise. Each has a runbook in docs/operations.md; tests are in ../tests, run by AlertsTest.
 # Runbook URLs are paths in this repository. Prefix them with the address at which your operators read it.
-# Each node is checked separately: every expression keeps the label `instance`, except the one for all nodes.
+# Each node is checked separately: every expression keeps the label `instance`, except those for a region or all nodes.
 groups:
   - name: likewise
     rules:
       - alert: LikewiseNodeDown
         # A dead node reports nothing, so this uses `up`, which Prometheus records for each scrape. A target is a node
         # if the name of its job says so, or if it has shown a node's metrics within a day.
+        # Only a warning, because siblings take over. LikewiseRegionDown fires if no sibling is left.
         expr: |
           up{job=~".*likewise.*"} == 0
           or
           up == 0 and on (job, instance) last_over_time(likewise_build_info[1d])
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped: the node is dead, or cannot be reached"
           runbook_url: docs/operations.md#likewisenodedown
+      - alert: LikewiseRegionDown
+        # The region had a node within a day, and has none now. Also works if Prometheus forgets pods that are gone.
+        expr: |
+          count by (cluster, region) (last_over_time(likewise_build_info[1d]))
+          unless
+          count by (cluster, region) (likewise_build_info)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "no node of region {{ $labels.region }} can be scraped"
+          runbook_url: docs/operations.md#likewiseregiondown
       - alert: LikewiseAllNodesDown
         # Also works if Prometheus forgets targets that are gone, as it does with pods. They have no `up` then.
         expr: absent(likewise_build_info)
@@ -26,6 +39,41 @@ groups:
         annotations:
           summary: "Prometheus sees no node at all"
           runbook_url: docs/operations.md#likewiseallnodesdown
+      - alert: LikewiseSiblingMissing
+        # Also fires in a region without taps, and for a pod that Prometheus has forgotten.
+        expr: |
+          likewise_siblings_in_sync < likewise_region_nodes - 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a sibling that is away or not in sync"
+          runbook_url: docs/operations.md#likewisesiblingmissing
+      - alert: LikewiseTapsOnOneDisk
+        # One disk is normal for the only node of a region, and with `acks node`.
+        # The window is shorter than `for`, so that the restart of a sibling causes no alert.
+        expr: |
+          sum by (instance) (rate(likewise_taps_durable_total{durability="node"}[2m]))
+            / sum by (instance) (rate(likewise_taps_durable_total[2m])) > 0.01
+          and on (instance) likewise_region_nodes > 1
+          and on (instance) likewise_acks_region == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of its taps before a sibling has them"
+          runbook_url: docs/operations.md#likewisetapsononedisk
+      - alert: LikewiseForwardsFail
+        # Ignores declined forwards, because a sibling that stops declines some.
+        expr: |
+          sum by (instance) (rate(likewise_forwards_total{outcome=~"timeout|full"}[2m]))
+            / sum by (instance) (rate(likewise_forwards_total[2m])) > 0.01
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} gets no answer to {{ $value | humanizePercentage }} of its forwards"
+          runbook_url: docs/operations.md#likewiseforwardsfail
       - alert: LikewiseCountDrift
         expr: likewise_count_drift_posts > 0
         for: 5m

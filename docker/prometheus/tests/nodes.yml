@@ -25,14 +25,14 @@ tests:
           - exp_labels:
               job: 'likewise'
               instance: 'us-1'
-              severity: 'critical'
+              severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be scraped: the node is dead, or cannot be reached'
               runbook_url: docs/operations.md#likewisenodedown
           - exp_labels:
               job: 'likewise'
               instance: 'eu-1'
-              severity: 'critical'
+              severity: 'warning'
             exp_annotations:
               summary: 'eu-1 cannot be scraped: the node is dead, or cannot be reached'
               runbook_url: docs/operations.md#likewisenodedown
@@ -64,7 +64,7 @@ tests:
           - exp_labels:
               job: 'pods'
               instance: 'us-1'
-              severity: 'critical'
+              severity: 'warning'
             exp_annotations:
               summary: 'us-1 cannot be scraped: the node is dead, or cannot be reached'
               runbook_url: docs/operations.md#likewisenodedown

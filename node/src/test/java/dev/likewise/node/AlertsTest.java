@@ -51,6 +51,10 @@ class AlertsTest {
                 .containsExactlyInAnyOrder(
                         "LikewiseNodeDown",
                         "LikewiseAllNodesDown",
+                        "LikewiseRegionDown",
+                        "LikewiseSiblingMissing",
+                        "LikewiseTapsOnOneDisk",
+                        "LikewiseForwardsFail",
                         "LikewiseCountDrift",
                         "LikewiseViewStale",
                         "LikewiseShardImbalance",

@@ -64,8 +64,8 @@ class ConsoleTest {
 
         assertThat(found(Files.readString(FILES.resolve("health.js")), "alert: \"(Likewise\\w+)\""))
                 .containsExactlyInAnyOrderElementsOf(found(Files.readString(rules), "alert: (Likewise\\w+)").stream()
-                        .filter(alert ->
-                                !alert.startsWith("LikewiseErrorBudget") && !alert.matches("Likewise.*Nodes?Down"))
+                        .filter(alert -> !alert.startsWith("LikewiseErrorBudget")
+                                && !alert.matches("Likewise(Node|Region|AllNodes)Down"))
                         .toList());
     }
 

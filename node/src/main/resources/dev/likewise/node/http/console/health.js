@@ -13,6 +13,8 @@ const DISK_SHARE_MIN = 0.1;
 const DAY_SECONDS = 86400;
 const SHARD_TIMES_MAX = 3;
 const SHARD_TAPS_MIN = 10;
+const ONE_DISK_SHARE_MAX = 0.01;
+const FAILED_FORWARDS_SHARE_MAX = 0.01;
 
 /** @param node the node that runs audits */
 export function makeHealth(node) {
@@ -70,7 +72,40 @@ function ofStatus(status, peers) {
 }
 
 function ofMetrics(metrics) {
-  return [shedding(metrics), logs(metrics), disk(metrics), digests(metrics), shards(metrics), sync(metrics), certificates(metrics), files(metrics), backup(metrics)];
+  return [siblings(metrics), durability(metrics), forwards(metrics), shedding(metrics), logs(metrics), disk(metrics), digests(metrics), shards(metrics), sync(metrics), certificates(metrics), files(metrics), backup(metrics)];
+}
+
+function siblings(metrics) {
+  const nodes = metrics.sum("likewise_region_nodes");
+  const inSync = metrics.sum("likewise_siblings_in_sync");
+  return {
+    alert: "LikewiseSiblingMissing",
+    now: nodes === undefined ? "\u2026" : nodes > 1 ? `${inSync} of ${plural(nodes - 1, "sibling")} in sync` : "this is the only node of its region",
+    bad: nodes === undefined ? undefined : inSync < nodes - 1,
+  };
+}
+
+/** One disk is normal for the only node of a region, and with `acks node`. */
+function durability(metrics) {
+  const all = metrics.growth("likewise_taps_durable_total");
+  const alone = metrics.growth("likewise_taps_durable_total", { durability: "node" }) ?? 0;
+  const waits = metrics.sum("likewise_region_nodes") > 1 && metrics.sum("likewise_acks_region") === 1;
+  return {
+    alert: "LikewiseTapsOnOneDisk",
+    now: waits ? `${number(alone)} of ${plural(all ?? 0, "tap")} in the last minute` : "this node waits for no sibling",
+    bad: all === undefined ? undefined : waits && alone > ONE_DISK_SHARE_MAX * all,
+  };
+}
+
+function forwards(metrics) {
+  const all = metrics.growth("likewise_forwards_total");
+  const grown = (outcome) => metrics.growth("likewise_forwards_total", { outcome }) ?? 0;
+  const failed = grown("timeout") + grown("full");
+  return {
+    alert: "LikewiseForwardsFail",
+    now: `${number(failed)} of ${plural(all ?? 0, "forward")} in the last minute`,
+    bad: all === undefined ? undefined : failed > FAILED_FORWARDS_SHARE_MAX * all,
+  };
 }
 
 /** Ignores rate limits: a client that calls too often is no problem of the node. */

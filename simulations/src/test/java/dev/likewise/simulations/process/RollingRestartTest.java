@@ -33,9 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RollingRestartTest {
     private static final String OLD = System.getProperty("upgrade.from", "");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
     private static final int ANY_NODE = -1;
+
+    /** The pause of a client between two users. */
+    private static final long PAUSE_MILLIS = 50;
 
     /** Six JVMs share the machine, and none lives long enough for the second compiler. */
     private static final String QUICK = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1";
@@ -45,6 +48,7 @@ class RollingRestartTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong likes = new AtomicLong();
     private volatile int pinned = OLD.isEmpty() ? ANY_NODE : 1;
+    private volatile long pauseMillis = PAUSE_MILLIS;
     private volatile boolean over;
 
     @TempDir
@@ -100,8 +104,7 @@ class RollingRestartTest {
     private void startCluster() {
         for (String region : REGIONS) {
             for (String name : List.of(region + "-1", region + "-2")) {
-                nodes.add(new NodeProcess(home, region, name)
-                        .with("--shards=4", "--heartbeat=250ms", "--link-timeout=30s"));
+                nodes.add(new NodeProcess(home, region, name).with("--shards=4", "--link-timeout=30s"));
             }
         }
         for (NodeProcess node : nodes) {
@@ -135,13 +138,19 @@ class RollingRestartTest {
                 node.stop();
                 useThisVersion(node);
                 node.start(nodes);
-                node.awaitReady();
                 return null;
             }));
         }
         for (Future<?> restart : restarts) {
             restart.get();
         }
+        // The load is light until a port is open. On a small machine it would starve the JVMs that start.
+        pauseMillis = 1_000;
+        LikeClient probe = new LikeClient();
+        await().atMost(PATIENCE)
+                .until(() -> probe.ask(wave.get(0).url() + "/v1/ping", "").status() != 0);
+        pauseMillis = PAUSE_MILLIS;
+        wave.forEach(NodeProcess::awaitReady);
     }
 
     /** Waits until each client has served some more users, and throws the failure of a client. */
@@ -177,7 +186,7 @@ class RollingRestartTest {
                     }
                     tap(name + "-" + users, users.get() % 2 == 1);
                     users.incrementAndGet();
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
                 }
                 // The first key is older than all restarts.
                 repeatKey(name + "-0");

@@ -191,9 +191,13 @@ final class RegionLaws {
 
     // ---- bounded waits ----
 
-    /** A request may wait one timeout for each sibling, and one more for a sibling that has started over meanwhile. */
+    /**
+     * A request may wait once for each sibling, and once more for a sibling that has started over meanwhile. An entry
+     * node that does not serve also waits for the home's acks.
+     */
     void forwarded(SimProcess process, Request request, BooleanSupplier back) {
-        long each = world.plan.regions().forwardTimeoutMillis() + SimRegion.WAIT_TICK_MILLIS;
+        Plan.Regions plan = world.plan.regions();
+        long each = plan.forwardTimeoutMillis() + plan.acksTimeoutMillis() + SimRegion.WAIT_TICK_MILLIS;
         afterRunning(
                 process,
                 world.regionOf(process.node).size() * each,
@@ -217,7 +221,7 @@ final class RegionLaws {
     private void afterRunning(SimProcess process, long millis, Runnable check) {
         long began = world.time.now();
         process.after(1_000 * (millis + 1), () -> {
-            if (process.pausedUntil() > began) {
+            if (process.delayedUntil() > began) {
                 afterRunning(process, millis, check);
             } else {
                 check.run();

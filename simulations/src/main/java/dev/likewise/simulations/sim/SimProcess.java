@@ -41,6 +41,7 @@ final class SimProcess implements LinkDriver {
     private boolean storeWorks = true;
     private boolean draining;
     private long pausedUntil;
+    private long delayedUntil;
     private long sendsAt;
 
     SimProcess(World world, SimNode node, Seeded random) {
@@ -130,14 +131,15 @@ final class SimProcess implements LinkDriver {
         }
     }
 
-    /** The end of the last pause, in virtual microseconds. */
-    long pausedUntil() {
-        return pausedUntil;
+    /** Until when a pause may delay an action. A short pause that follows a long one wakes no delayed action. */
+    long delayedUntil() {
+        return delayedUntil;
     }
 
     void pause(long micros) {
         world.story.tell(node.index, () -> "does nothing for " + micros / 1_000 + " ms");
         pausedUntil = world.time.now() + micros;
+        delayedUntil = Math.max(delayedUntil, pausedUntil);
     }
 
     // ---- called by the network ----

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.process;
 
+import static dev.likewise.simulations.process.StrictClient.ANY_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,7 +36,6 @@ class RollingRestartTest {
     private static final String OLD = System.getProperty("upgrade.from", "");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
-    private static final int ANY_NODE = -1;
 
     /** The pause of a client between two users. */
     private static final long PAUSE_MILLIS = 50;
@@ -180,10 +180,7 @@ class RollingRestartTest {
         public Void call() throws Exception {
             try (client) {
                 while (!over) {
-                    int node = pinned;
-                    if (node != ANY_NODE) {
-                        client.moveTo(node);
-                    }
+                    client.pin(pinned);
                     tap(name + "-" + users, users.get() % 2 == 1);
                     users.incrementAndGet();
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));

@@ -33,6 +33,8 @@ import java.util.concurrent.locks.LockSupport;
  * node. It speaks HTTP itself, because libraries silently repeat more. Not thread-safe.
  */
 final class StrictClient implements AutoCloseable {
+    static final int ANY_NODE = -1;
+
     private static final int PATIENCE_MILLIS = 60_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -42,6 +44,7 @@ final class StrictClient implements AutoCloseable {
     private final List<URI> nodes;
     private final boolean http2;
     private int at;
+    private boolean pinned;
     private Socket socket;
     private DataInputStream in;
     private boolean ending;
@@ -55,9 +58,10 @@ final class StrictClient implements AutoCloseable {
         this.http2 = http2;
     }
 
-    /** Uses this node for the next request. */
-    void moveTo(int node) throws IOException {
-        if (at != node) {
+    /** Uses only this node from now on, or {@link #ANY_NODE}. */
+    void pin(int node) throws IOException {
+        pinned = node != ANY_NODE;
+        if (pinned && at != node) {
             close();
             at = node;
         }
@@ -73,7 +77,8 @@ final class StrictClient implements AutoCloseable {
             }
             answer = answer.filter(got -> got.status() != 503 || !got.headers().containsKey("retry-after"));
             if (ending || answer.isEmpty()) {
-                moveTo((at + 1) % nodes.size());
+                close();
+                at = pinned ? at : (at + 1) % nodes.size();
             }
             if (answer.isPresent()) {
                 return answer.get();

@@ -212,6 +212,12 @@ class RegionOfNodesTest {
                         "Content-Type",
                         "application/json")
                 .join());
+        String padded = " ".repeat(100_000) + "{\"posts\":[\"p\"]}";
+        assertThat(send(b, "POST", "/v1/likes:lookup", user, padded, "Content-Type", "application/json")
+                        .join()
+                        .statusCode())
+                .as("answered, but not forwarded")
+                .isEqualTo(200);
         assertThat(metric(b, "likewise_forwards_total{outcome=\"answered\"}")).isEqualTo(12);
 
         await().atMost(LIMIT).until(() -> b.view().notReady().isPresent());
@@ -288,6 +294,23 @@ class RegionOfNodesTest {
 
         cluster.awaitConverged();
         assertThat(call(a, "GET", user).body()).contains(NOT_LIKED, "\"count\":0,");
+    }
+
+    @Test
+    void aStrictUnlikeIsNotRefusedIfTheSilentHomeMayHaveTakenIt() {
+        start(2, "forward-timeout", "150ms");
+        disturb(a, b, true, 0);
+        assertThat(call(b, "DELETE", userOf(a), "Prefer", "handling=strict").body())
+                .contains("outcome-unknown");
+    }
+
+    @Test
+    void aHomeThatWaitsForTheEntryNodesSlowDiskIsNotGivenUp() {
+        start(2, "forward-timeout", "1s");
+        b.faults().orElseThrow().putDiskFault(new Faults.DiskFault(1_200, false));
+        assertThat(call(b, "POST", userOf(a)).body())
+                .contains("\"changed\":true", "@" + a.view().self());
+        b.faults().orElseThrow().putDiskFault(Faults.DiskFault.NONE);
     }
 
     @Test

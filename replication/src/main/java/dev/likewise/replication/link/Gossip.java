@@ -153,6 +153,9 @@ public final class Gossip {
         if (message instanceof Message.Ack ack) {
             // Answers do not wait for the shard to read this, because the shard may be waiting for a sync.
             region.acknowledged(now, link.peer(), shard, ack.applied());
+        } else if (message instanceof Message.Records records
+                && records.origin().equals(link.peer())) {
+            region.wrote(link.peer());
         }
         driver.deliver(shard, new Input.Received(link.peer(), message));
     }

@@ -5,9 +5,11 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.Outcome;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Holds the answers of one shard until the siblings have their taps on disk.
@@ -29,6 +31,7 @@ final class Acks {
     private record Held(long seq, long ticks, List<Outcome.Reply> replies) {}
 
     private final long timeoutMillis;
+    private final Predicate<ReplicaId> awaited;
     private final BiConsumer<List<Outcome.Reply>, Durability> answers;
 
     /** The ends within the timeout, by record number, and the last one before them. A sibling in sync has the first. */
@@ -39,8 +42,10 @@ final class Acks {
 
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
-    Acks(long timeoutMillis, BiConsumer<List<Outcome.Reply>, Durability> answers) {
+    /** @param awaited whether a sibling was in sync in all shards when that was last checked */
+    Acks(long timeoutMillis, Predicate<ReplicaId> awaited, BiConsumer<List<Outcome.Reply>, Durability> answers) {
         this.timeoutMillis = timeoutMillis;
+        this.awaited = awaited;
         this.answers = answers;
     }
 
@@ -98,9 +103,10 @@ final class Acks {
             Held first = held.peekFirst();
             boolean someHas = false;
             boolean someAwaited = false;
-            for (long seq : acked.values()) {
+            for (Map.Entry<ReplicaId, Long> sibling : acked.entrySet()) {
+                long seq = sibling.getValue();
                 someHas |= seq >= first.seq();
-                someAwaited |= seq < first.seq() && seq >= ends.firstKey();
+                someAwaited |= seq < first.seq() && seq >= ends.firstKey() && awaited.test(sibling.getKey());
             }
             if (someAwaited && ticks - first.ticks() < (someHas ? timeoutMillis / STRAGGLER_DIVISOR : timeoutMillis)) {
                 return;

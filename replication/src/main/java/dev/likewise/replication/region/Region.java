@@ -16,7 +16,9 @@ import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -121,6 +123,9 @@ public final class Region {
         Optional<ReceiptExchange> receipts = Optional.empty();
         boolean inSync;
 
+        /** It has written a record since the tries up to this id were sent. */
+        long wroteAfterTry;
+
         /** It has let a request wait too long, and has sent no {@link Standing} since. */
         boolean silent;
 
@@ -129,8 +134,9 @@ public final class Region {
             this.link = link;
         }
 
-        boolean canBeHome() {
-            return heard.getServing() && inSync && !silent;
+        /** A silent sibling is still the better home if this node lags or does not serve. */
+        boolean canBeHome(boolean selfServes) {
+            return heard.getServing() && inSync && (!silent || !selfServes || heard.getYouLag());
         }
     }
 
@@ -143,7 +149,7 @@ public final class Region {
     private final List<Acks> shards;
     private final NavigableMap<ReplicaId, Sibling> siblings = new TreeMap<>();
 
-    /** By id, which is also the order of their deadlines. */
+    /** By id, oldest first. */
     private final NavigableMap<Long, Try> tries = new TreeMap<>();
 
     private Optional<ReceiptExchange.Disk> receipts = Optional.empty();
@@ -157,7 +163,8 @@ public final class Region {
         this.settings = settings;
         this.self = self;
         this.host = host;
-        this.shards = Stream.generate(() -> new Acks(settings.acksTimeoutMillis(), host::answer))
+        this.shards = Stream.generate(
+                        () -> new Acks(settings.acksTimeoutMillis(), peer -> siblings.get(peer).inSync, host::answer))
                 .limit(shards)
                 .toList();
     }
@@ -256,15 +263,33 @@ public final class Region {
     public void tick(Now now) {
         catchUp(now);
         shards.forEach(acks -> acks.release(now.ticks()));
-        // If this node's disk has just failed, the home waits for it in vain. And this node could only refuse the tap.
-        long patience = settings.forwardTimeoutMillis() + (host.isServing() ? 0 : settings.acksTimeoutMillis());
-        List<Try> late = new ArrayList<>();
-        while (!tries.isEmpty() && now.ticks() - tries.firstEntry().getValue().sentAt() >= patience) {
-            late.add(tries.pollFirstEntry().getValue());
-        }
+        List<Try> late = takeLate(now);
         late.forEach(one -> one.home().silent = true);
         review(now);
         late.forEach(one -> failOver(now, one));
+    }
+
+    /**
+     * Removes the tries whose time is over. A home that writes records works, and may wait for this node's own disk. It
+     * gets the time for that. So does every home while this node could only refuse the request.
+     */
+    private List<Try> takeLate(Now now) {
+        List<Try> late = new ArrayList<>();
+        for (Iterator<Map.Entry<Long, Try>> all = tries.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Long, Try> entry = all.next();
+            Try one = entry.getValue();
+            long overdue = now.ticks() - one.sentAt() - settings.forwardTimeoutMillis();
+            if (overdue < 0) {
+                break;
+            }
+            boolean patient = siblings.containsValue(one.home())
+                    && (one.home().wroteAfterTry >= entry.getKey() || !host.isServing());
+            if (!patient || overdue >= settings.acksTimeoutMillis()) {
+                late.add(one);
+                all.remove();
+            }
+        }
+        return late;
     }
 
     private void failOver(Now now, Try late) {
@@ -286,7 +311,7 @@ public final class Region {
             sibling.inSync = shards.stream().allMatch(acks -> acks.isInSync(sibling.id));
             tell(now, sibling);
             current.add(new SiblingStatus(sibling.id.toString(), sibling.heard.getServing(), sibling.inSync));
-            if (sibling.canBeHome()) {
+            if (sibling.canBeHome(serving)) {
                 nodes.add(sibling.id);
                 lags |= sibling.heard.getYouLag();
             }
@@ -346,6 +371,14 @@ public final class Region {
             }
         }
         review(now);
+    }
+
+    /** A peer has sent records of its own log. */
+    public void wrote(ReplicaId peer) {
+        Sibling sibling = siblings.get(peer);
+        if (sibling != null) {
+            sibling.wroteAfterTry = lastTryId;
+        }
     }
 
     /** A peer has these positions of a shard on its disk. */

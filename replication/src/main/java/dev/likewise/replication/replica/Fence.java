@@ -24,7 +24,7 @@ public record Fence(HybridTimestamp after, HybridTimestamp until) {
         return !after.equals(HybridTimestamp.ZERO);
     }
 
-    /** Whether the sender has stopped waiting. */
+    /** Whether the sender may have stopped waiting. */
     public boolean isOver(Now now) {
         return now.wallMicros() > until.micros();
     }

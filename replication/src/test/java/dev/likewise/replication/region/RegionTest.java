@@ -204,6 +204,7 @@ class RegionTest {
         assertThat(last(B).getStanding().getYouLag()).isTrue();
 
         region.acknowledged(at(300), B, 0, has(2));
+        region.tick(at(300));
         tap(301, "w");
         region.acknowledged(at(302), B, 0, has(3));
         region.tick(at(303));
@@ -270,6 +271,50 @@ class RegionTest {
         assertThat(errand.ends).isEmpty();
         region.tick(at(400));
         assertThat(errand.ends).containsExactly(Fence.above(time(150)));
+    }
+
+    @Test
+    void aHomeThatWritesRecordsGetsTheTimeToWaitForThisNodesDisk() {
+        link(B);
+        Errand errand = forward(B, A);
+        region.wrote(B);
+        region.tick(at(399));
+        assertThat(errand.ends).isEmpty();
+        region.tick(at(400));
+        assertThat(errand.ends).containsExactly(Fence.above(time(150)));
+    }
+
+    @Test
+    void recordsFromBeforeTheRequestOrOnADeadLinkGiveNoMoreTime() {
+        link(B, C);
+        region.wrote(B);
+        Errand atB = forward(B, A);
+        Errand atC = forward(C, A);
+        region.wrote(C);
+        region.down(at(1), C);
+        region.tick(at(150));
+        assertThat(atB.ends).hasSize(1);
+        assertThat(atC.ends).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatLagsKeepsAskingAHomeThatWasLateOnce() {
+        link(B);
+        says(B, true, true);
+        forward(B, A);
+        region.tick(at(150));
+        assertThat(host.homes.nodes()).containsExactly(B);
+    }
+
+    @Test
+    void aSiblingThatLagsInOneShardIsAwaitedInNone() {
+        Acks other = new Acks(250, sibling -> false, host::answer);
+        other.ended(has(1).of(A), 0);
+        other.acknowledged(B, has(1).of(A), 0);
+        other.ended(has(2).of(A), 0);
+        other.hold(List.of(), 2, 0);
+        assertThat(other.isInSync(B)).isTrue();
+        assertThat(other.isWaiting()).isFalse();
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -36,6 +37,9 @@ import java.util.concurrent.TimeUnit;
  * route is written only once. Safe for all threads; never blocks.
  */
 public final class Forwarding {
+    /** A read with a larger body stays here. Else one client could fill the link with a body that inflates. */
+    private static final int BODY_BYTES_MAX = 64 << 10;
+
     private final TapService taps;
     private final RateLimits rates;
     private final HttpServer server;
@@ -51,7 +55,10 @@ public final class Forwarding {
     static Route atHome(Siblings siblings, Route read) {
         return (request, responder) -> {
             String user = request.caller().user();
-            if (user == null || request.isForwarded() || siblings.isHomeOf(user)) {
+            if (user == null
+                    || request.isForwarded()
+                    || request.body().length > BODY_BYTES_MAX
+                    || siblings.isHomeOf(user)) {
                 read.handle(request, responder);
             } else {
                 siblings.forward(new ReadErrand(read, request, responder));
@@ -163,9 +170,9 @@ public final class Forwarding {
         }
     }
 
-    /** "Try again" promises that nothing has happened. After a failover, the silent home may have taken the tap. */
+    /** These refusals promise that nothing has happened. After a failover, the silent home may have taken the tap. */
     private static ProblemException refusalOfTap(ProblemException problem, Fence fence) {
-        return fence.isFailover() && problem.retrySeconds() > 0
+        return fence.isFailover() && (problem.retrySeconds() > 0 || problem.type() == ProblemType.NOT_LIKED)
                 ? TapService.unknown("the user's home did not answer, and the next node says: " + problem.getMessage())
                 : problem;
     }

@@ -3,10 +3,15 @@ package dev.likewise.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.region.Homes;
+import dev.likewise.replication.store.StoredRegister;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -235,6 +240,31 @@ class RegionOfNodesTest {
         Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().removeAll(Set.of("date", "likewise-node", "content-length"));
         return List.of(response.statusCode(), headers, response.body().replaceAll("\"as_of\":.*?]", ""));
+    }
+
+    /** So two nodes that change the author at the same time cannot leave the post without one. */
+    @Test
+    void aNewAuthorIsNamedAfterTheOldOneIsRemoved() {
+        start(2);
+        List<RegisterKey> keys = new ArrayList<>();
+        for (String author : List.of("old", "new")) {
+            String body = "{\"author\":\"" + author + "\",\"hide_count\":false}";
+            send(
+                            nodes.get(keys.size()),
+                            "PUT",
+                            "/v1/posts/p/settings",
+                            author,
+                            body,
+                            "Content-Type",
+                            "application/json")
+                    .join();
+            keys.add(new RegisterKey(new Subject(Relation.AUTHOR, "p"), author));
+        }
+
+        List<Register> named =
+                a.reads().registers(keys).stream().map(StoredRegister::register).toList();
+        assertThat(named).extracting(Register::present).containsExactly(false, true);
+        assertThat(named.get(1).stamp()).isGreaterThan(named.get(0).stamp());
     }
 
     @Test

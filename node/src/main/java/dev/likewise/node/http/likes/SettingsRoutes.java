@@ -76,6 +76,11 @@ final class SettingsRoutes {
                 changes.add(change(request, new RegisterKey(authors, named.member()), false));
             }
         }
+        if (author.isPresent() && changes.size() > 1) {
+            // The lock holds on this node only. If two nodes remove each other's author, the last write still names
+            // one.
+            changes.add(changes.get(0));
+        }
         changes.add(change(request, LikeReader.hideCountKey(post), hide));
         return changes;
     }

@@ -59,9 +59,14 @@ final class RegionLaws {
         this.world = world;
     }
 
+    /** A copied disk makes a sibling where the plan has none. */
+    private boolean mayHaveSiblings() {
+        return world.plan.hasSiblings() || world.disasters != null;
+    }
+
     /** @param knowsSibling whether the shard knew of a sibling. If not, its records have no receipts */
     void stepped(SimNode node, Now now, Outcome outcome, boolean knowsSibling) {
-        if (!world.plan.hasSiblings()) {
+        if (!mayHaveSiblings()) {
             return;
         }
         int shard = outcome.view().shard();
@@ -105,7 +110,7 @@ final class RegionLaws {
 
     /** All that the store of a node holds is durable. */
     void synced(SimNode node) {
-        for (int shard = 0; world.plan.hasSiblings() && shard < world.shards(); shard++) {
+        for (int shard = 0; mayHaveSiblings() && shard < world.shards(); shard++) {
             VersionVector applied = node.store().shard(shard).state().applied();
             for (ReplicaId origin : applied.asMap().keySet()) {
                 Written record =
@@ -158,7 +163,7 @@ final class RegionLaws {
     // ---- receipts ----
 
     void released(SimProcess process, Outcome outcome) {
-        if (!world.plan.hasSiblings()) {
+        if (!mayHaveSiblings()) {
             return;
         }
         int shard = outcome.view().shard();
@@ -197,10 +202,13 @@ final class RegionLaws {
      */
     void forwarded(SimProcess process, Request request, BooleanSupplier back) {
         Plan.Regions plan = world.plan.regions();
+        long nodes = world.nodes.stream()
+                .filter(node -> node.id.region().equals(process.node.id.region()))
+                .count();
         long each = plan.forwardTimeoutMillis() + plan.acksTimeoutMillis() + SimRegion.WAIT_TICK_MILLIS;
         afterRunning(
                 process,
-                world.regionOf(process.node).size() * each,
+                nodes * each,
                 () -> require(back.getAsBoolean(), "a request waits for its homes for a bounded time", request));
     }
 

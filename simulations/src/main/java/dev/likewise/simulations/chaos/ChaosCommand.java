@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "chaos",
         description = {
-            "Starts one node process in each region, injects faults while clients tap, read, watch and follow, and"
+            "Starts node processes in several regions, injects faults while clients tap, read, watch and follow, and"
                     + " then judges what the clients saw. Writes the history to history.jsonl, and the verdict with a"
                     + " timeline to report.html. Exit code 0 if every promise was kept, else 1."
         },
@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  likewise chaos --seconds 60",
             "  likewise chaos --workload toggles,sessions --faults cut,kill --seconds 120",
+            "  likewise chaos --regions us,eu --nodes 2 --faults kill,pause,lost-disk,split,cut",
             "  likewise chaos --faults none --rate 500",
             "  likewise chaos --list",
             "  likewise chaos --check target/chaos/20261130-221500/history.jsonl"
@@ -63,6 +64,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final int SECONDS_MAX = 24 * 3_600;
     private static final int RATE_MAX = 10_000;
     private static final int REGIONS_MAX = 9;
+    private static final int NODES_MAX = 3;
     private static final double MICROS_PER_SECOND = 1e6;
 
     @Option(
@@ -92,6 +94,9 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "Regions (default: us,eu,ap).")
     private List<String> regions = List.of("us", "eu", "ap");
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes in each region, 1 to 3 (default: 1).")
+    private int nodesPerRegion = 1;
 
     @Option(
             names = "--seed",
@@ -143,6 +148,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         requireWithin("--seconds", seconds, SECONDS_MAX);
         requireWithin("--rate", rate, RATE_MAX);
+        requireWithin("--nodes", nodesPerRegion, NODES_MAX);
         requireWithin("--regions", regions.size(), REGIONS_MAX);
         if (Set.copyOf(regions).size() < regions.size() || regions.size() < 2) {
             throw wrong("--regions: " + String.join(",", regions) + " (expected: two or more, all different)");
@@ -180,7 +186,7 @@ public final class ChaosCommand implements Callable<Integer> {
         String command = "likewise chaos --workload " + names(played, ChaosCommand::label) + " --faults "
                 + (kinds.isEmpty() ? NONE : names(kinds, FaultKind::label)) + " --seconds " + seconds + " --rate "
                 + rate
-                + " --regions " + String.join(",", regions) + " --seed " + first;
+                + " --regions " + String.join(",", regions) + " --nodes " + nodesPerRegion + " --seed " + first;
         PrintWriter printed = spec.commandLine().getOut();
         printed.println(command);
         Plan plan = new Plan(command, played, seconds, rate, first);
@@ -188,7 +194,7 @@ public final class ChaosCommand implements Callable<Integer> {
         Http http = new Http();
         ReentrantLock soundLinks = new ReentrantLock();
         Path nodes = Files.createDirectory(home.resolve("nodes"));
-        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, tools(kinds));
+        try (ProcessCluster cluster = ProcessCluster.start(nodes, regions, nodesPerRegion, tools(kinds));
                 Recorder recorder = new Recorder(history, clock.instant())) {
             ProcessFaults made = new ProcessFaults(cluster, recorder, http, soundLinks);
             new Run(plan, cluster, recorder, http, words -> progress(recorder, words))
@@ -237,13 +243,19 @@ public final class ChaosCommand implements Callable<Integer> {
         if (faults.equals(List.of(NONE))) {
             return List.of();
         }
+        if (nodesPerRegion == 1 && faults.contains(FaultKind.SPLIT.label())) {
+            throw wrong("--faults: split needs --nodes 2 or more");
+        }
+        FaultKind[] fitting = Arrays.stream(FaultKind.values())
+                .filter(kind -> kind != FaultKind.SPLIT || nodesPerRegion > 1)
+                .toArray(FaultKind[]::new);
         if (faults.isEmpty()) {
-            return Arrays.stream(FaultKind.values())
+            return Arrays.stream(fitting)
                     .filter(kind -> kind.clocks() != Clocks.WRONG)
                     .filter(this::isPossible)
                     .toList();
         }
-        List<FaultKind> kinds = chosen("--faults", faults, FaultKind.values(), FaultKind::label);
+        List<FaultKind> kinds = chosen("--faults", faults, fitting, FaultKind::label);
         for (FaultKind kind : kinds) {
             kind.missing().ifPresent(missing -> {
                 throw wrong("--faults: " + kind.label() + " needs " + missing);

@@ -14,6 +14,7 @@ import java.util.Optional;
 /** One user's app. It taps and reads, and records each call in the history. Not thread-safe. */
 final class Client {
     private static final String SESSION = "Likewise-Session";
+    private static final String REPLAYED = "Idempotent-Replayed";
 
     private final Stage stage;
     private final String user;
@@ -51,16 +52,20 @@ final class Client {
         boolean changed = false;
         long count = -1;
         String version = "";
+        String durability = "";
         if (outcome == Outcome.OK) {
             JsonNode said = Http.json(answer.orElseThrow().body());
             changed = said.path("changed").asBoolean();
-            count = said.path("count").asLong(-1);
+            // A repeated answer has the count of an earlier time.
+            boolean repeated = answer.get().headers().firstValue(REPLAYED).isPresent();
+            count = repeated ? -1 : said.path("count").asLong(-1);
+            durability = said.path("durability").asText();
             version = said.path("version").asText();
             keep(answer.get());
         }
         stage.recorder()
                 .add(new Entry.Tap(
-                        site.region(),
+                        site.name(),
                         user,
                         post,
                         like,
@@ -71,7 +76,8 @@ final class Client {
                         status,
                         changed,
                         count,
-                        version));
+                        version,
+                        durability));
         return outcome;
     }
 
@@ -84,7 +90,7 @@ final class Client {
         };
     }
 
-    /** Reads a count, and records it if the region answers. */
+    /** Reads a count, and records it if the node answers. */
     void read(Site site, String post) throws InterruptedException {
         HttpRequest request =
                 request(site, "/v1/posts/" + Http.encode(post) + "/likes").GET().build();
@@ -98,7 +104,7 @@ final class Client {
         JsonNode said = Http.json(answer.get().body());
         stage.recorder()
                 .add(new Entry.Read(
-                        site.region(),
+                        site.name(),
                         user,
                         post,
                         carries,

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** One node in each region, as processes or containers. Closing stops the nodes and frees their resources. */
+/** The nodes of all regions, as processes or containers. Closing stops the nodes and frees their resources. */
 public interface Cluster extends AutoCloseable {
     List<? extends Site> sites();
 
-    /** Cuts a site off from all others, but not from its clients, until {@link #heal}. */
+    /** Cuts a site's region off from all other regions, but not from its clients, until {@link #heal}. */
     void isolate(Site site) throws Exception;
 
     /** Ends all link faults. */
@@ -17,13 +17,18 @@ public interface Cluster extends AutoCloseable {
     @Override
     void close() throws IOException;
 
-    /** The node of one region. Node faults do not overlap, so only one thread at a time stops or starts it. */
+    /** One node. Node faults do not overlap, so only one thread at a time stops or starts it. */
     interface Site {
         static <S extends Site> S any(List<S> sites, SplittableRandom random) {
             return sites.get(random.nextInt(sites.size()));
         }
 
         String region();
+
+        /** The node's name in the history: the region, or {@code us/us-1} if the region has several nodes. */
+        default String name() {
+            return region();
+        }
 
         /** The URL for clients. It may change when the node starts again. */
         String url();

@@ -52,14 +52,14 @@ public record Fault(String name, Target target, Clocks clocks, Injector injector
     public static Injected kill(Cluster cluster, SplittableRandom random) throws Exception {
         Site site = Site.any(cluster.sites(), random);
         site.kill();
-        return new Injected(site.region(), site::start);
+        return new Injected(site.name(), site::start);
     }
 
     /** Freezes one node. */
     public static Injected pause(Cluster cluster, SplittableRandom random) throws Exception {
         Site site = Site.any(cluster.sites(), random);
         site.pause();
-        return new Injected(site.region(), site::resume);
+        return new Injected(site.name(), site::resume);
     }
 
     /** Stops and starts one node after the other. */
@@ -68,6 +68,6 @@ public record Fault(String name, Target target, Clocks clocks, Injector injector
             site.stop();
             site.start();
         }
-        return new Injected("one region after the other", () -> {});
+        return new Injected("one node after the other", () -> {});
     }
 }

@@ -18,11 +18,12 @@ enum FaultKind {
     ONE_WAY(Target.LINKS, "what one region sends to another is dropped", "nft"),
     RING(Target.LINKS, "each region's packets to the next one are dropped", "nft"),
     ISOLATE(Target.LINKS, "one region is cut off from all others", "nft"),
-    LOSS(Target.LINKS, "5 to 40 % of the packets between regions are lost", "nft"),
+    SPLIT(Target.LINKS, "one node is cut off from its siblings, or from all nodes (with --nodes 2 or more)", "nft"),
+    LOSS(Target.LINKS, "5 to 40 % of the packets between nodes are lost", "nft"),
     DELAY(Target.LINKS, "frames on all links wait for 20 to 400 ms"),
     KILL(Target.NODES, "SIGKILL, and a new start"),
     PAUSE(Target.NODES, "SIGSTOP, and SIGCONT"),
-    RESTART(Target.NODES, "SIGTERM and a new start, one region after the other"),
+    RESTART(Target.NODES, "SIGTERM and a new start, one node after the other"),
     SKEW(Target.NODES, "a clock is up to 200 ms off", "faketime"),
     JUMP(Target.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
     DISK_FULL(Target.NODES, "a disk has no room left", "mkfs.ext4"),
@@ -70,7 +71,7 @@ enum FaultKind {
     /** What the cluster must be started with. */
     Set<Tool> tools() {
         return switch (this) {
-            case CUT, ONE_WAY, RING, ISOLATE, LOSS -> Set.of(Tool.FIREWALL);
+            case CUT, ONE_WAY, RING, ISOLATE, SPLIT, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
             case FSYNC -> Set.of(Tool.SYNCS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);

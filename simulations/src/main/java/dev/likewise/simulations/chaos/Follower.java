@@ -7,7 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Optional;
 
-/** Follows one region's change feed from its beginning, page by page. */
+/** Follows one node's change feed from its beginning, page by page. */
 final class Follower {
     private static final long PAUSE_MILLIS = 200;
     private static final String BEGINNING = "0";
@@ -64,7 +64,7 @@ final class Follower {
             stage.recorder()
                     .add(new Entry.Event(
                             name,
-                            site.region(),
+                            site.name(),
                             event.path("replica").asText(),
                             event.path("event_id").asText(),
                             event.path("post").asText(),

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Nodes as processes. Region k runs on 127.0.k.1, so the addresses of a packet name its two regions. */
+/** Nodes as processes. Node n of region k runs on 127.0.k.n, so the addresses of a packet name its two nodes. */
 final class ProcessCluster implements Cluster {
     /** Equipment that some faults need from the start of the cluster. */
     enum Tool {
@@ -33,17 +33,18 @@ final class ProcessCluster implements Cluster {
     }
 
     /**
-     * Starts a node in each region and waits until all take taps.
+     * Starts the nodes and waits until all take taps.
      *
      * @param home the directory for their disks and logs
+     * @param nodes how many nodes each region has
      */
-    static ProcessCluster start(Path home, List<String> regions, Set<Tool> tools) throws IOException {
+    static ProcessCluster start(Path home, List<String> regions, int nodes, Set<Tool> tools) throws IOException {
         ProcessCluster cluster =
                 new ProcessCluster(tools.contains(Tool.FIREWALL) ? Optional.of(Firewall.open()) : Optional.empty());
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         boolean started = false;
         try {
-            cluster.startAll(home, regions, tools);
+            cluster.startAll(home, regions, nodes, tools);
             started = true;
             return cluster;
         } finally {
@@ -53,9 +54,12 @@ final class ProcessCluster implements Cluster {
         }
     }
 
-    private void startAll(Path home, List<String> regions, Set<Tool> tools) throws IOException {
+    private void startAll(Path home, List<String> regions, int nodes, Set<Tool> tools) throws IOException {
         for (String region : regions) {
-            sites.add(new ProcessSite(home, region, "127.0." + (sites.size() + 1) + ".1", tools));
+            for (int node = 1; node <= nodes; node++) {
+                String host = "127.0." + (regions.indexOf(region) + 1) + "." + node;
+                sites.add(new ProcessSite(home, region, region + "-" + node, nodes == 1, host, tools));
+            }
         }
         List<NodeProcess> processes = sites.stream().map(ProcessSite::process).toList();
         for (ProcessSite site : sites) {
@@ -70,28 +74,49 @@ final class ProcessCluster implements Cluster {
         return List.copyOf(sites);
     }
 
-    /** Drops all packets in one direction. No connection between the two works then, but one side hears the other. */
-    void cut(ProcessSite from, ProcessSite to) throws IOException {
-        firewall().cut(List.of(new Hop(from.host(), to.host())));
+    List<String> regions() {
+        return sites.stream().map(Site::region).distinct().toList();
+    }
+
+    List<ProcessSite> in(String region) {
+        return sites.stream().filter(site -> site.region().equals(region)).toList();
+    }
+
+    List<ProcessSite> outside(String region) {
+        return sites.stream().filter(site -> !site.region().equals(region)).toList();
+    }
+
+    List<ProcessSite> siblings(Site site) {
+        return in(site.region()).stream().filter(other -> other != site).toList();
+    }
+
+    /** Drops all packets in one direction. No connection between the sides works then, but one side hears the other. */
+    void drop(List<ProcessSite> from, List<ProcessSite> to) throws IOException {
+        firewall().cut(hops(from, to));
+    }
+
+    /** Drops all packets in both directions. */
+    void cut(List<ProcessSite> one, List<ProcessSite> other) throws IOException {
+        drop(one, other);
+        drop(other, one);
     }
 
     @Override
     public void isolate(Site site) throws IOException {
-        for (ProcessSite other : sites) {
-            if (other != site) {
-                cut((ProcessSite) site, other);
-                cut(other, (ProcessSite) site);
-            }
-        }
+        cut(in(site.region()), outside(site.region()));
     }
 
     /** Drops a random share of the packets between all nodes. */
     void lose(int percent) throws IOException {
+        firewall().lose(percent, hops(sites, sites));
+    }
+
+    private static List<Hop> hops(List<ProcessSite> senders, List<ProcessSite> receivers) {
         List<Hop> hops = new ArrayList<>();
-        for (ProcessSite from : sites) {
-            sites.stream().filter(to -> to != from).forEach(to -> hops.add(new Hop(from.host(), to.host())));
+        for (ProcessSite from : senders) {
+            receivers.stream().filter(to -> to != from).forEach(to -> hops.add(new Hop(from.host(), to.host())));
         }
-        firewall().lose(percent, hops);
+        return hops;
     }
 
     @Override

@@ -27,6 +27,9 @@ final class ProcessFaults {
     private static final int JUMP_MILLIS_LEAST = 1_000;
     private static final int JUMP_MILLIS_MAX = 30_000;
 
+    /** Longer than {@code acks-timeout}, so that taps get both kinds of answer. */
+    private static final int SILENCED_MICROS = 500_000;
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final ProcessCluster cluster;
@@ -52,6 +55,7 @@ final class ProcessFaults {
             case ONE_WAY -> this::oneWay;
             case RING -> this::ring;
             case ISOLATE -> random -> Fault.isolate(cluster, random);
+            case SPLIT -> this::split;
             case LOSS -> this::loss;
             case DELAY -> this::delay;
             case KILL -> random -> Fault.kill(cluster, random);
@@ -69,33 +73,44 @@ final class ProcessFaults {
     // ---- links ----
 
     private int index(SplittableRandom random) {
-        return random.nextInt(cluster.sites().size());
+        return random.nextInt(cluster.regions().size());
     }
 
-    private ProcessSite site(int index) {
-        return cluster.sites().get(index % cluster.sites().size());
+    private String region(int index) {
+        return cluster.regions().get(index % cluster.regions().size());
+    }
+
+    private List<ProcessSite> nodes(int index) {
+        return cluster.in(region(index));
     }
 
     private Injected cut(SplittableRandom random) throws IOException {
         int one = index(random);
-        cluster.cut(site(one), site(one + 1));
-        cluster.cut(site(one + 1), site(one));
-        return new Injected(site(one).region() + " and " + site(one + 1).region(), cluster::heal);
+        cluster.cut(nodes(one), nodes(one + 1));
+        return new Injected(region(one) + " and " + region(one + 1), cluster::heal);
     }
 
     private Injected oneWay(SplittableRandom random) throws IOException {
         int one = index(random);
-        cluster.cut(site(one), site(one + 1));
-        return new Injected(site(one).region() + " to " + site(one + 1).region(), cluster::heal);
+        cluster.drop(nodes(one), nodes(one + 1));
+        return new Injected(region(one) + " to " + region(one + 1), cluster::heal);
     }
 
     /** Drops each region's packets to the next one. Each region hears one neighbour, which does not hear it. */
     private Injected ring(SplittableRandom random) throws IOException {
         boolean forward = random.nextBoolean();
-        for (int i = 0; i < cluster.sites().size(); i++) {
-            cluster.cut(site(forward ? i : i + 1), site(forward ? i + 1 : i));
+        for (int i = 0; i < cluster.regions().size(); i++) {
+            cluster.drop(nodes(forward ? i : i + 1), nodes(forward ? i + 1 : i));
         }
         return new Injected(forward ? "each to the next" : "each to the one before", cluster::heal);
+    }
+
+    /** Clients still reach both sides, so a user has two homes. */
+    private Injected split(SplittableRandom random) throws IOException {
+        ProcessSite site = any(random);
+        boolean fromAll = random.nextBoolean();
+        cluster.cut(List.of(site), fromAll ? cluster.sites() : cluster.siblings(site));
+        return new Injected(site.name() + (fromAll ? " from all nodes" : " from its siblings"), cluster::heal);
     }
 
     private Injected loss(SplittableRandom random) throws IOException {
@@ -129,7 +144,7 @@ final class ProcessFaults {
     }
 
     private static String link(ProcessSite site, ProcessSite peer) {
-        return site.adminUrl() + "/v1/admin/links/" + peer.region();
+        return site.adminUrl() + "/v1/admin/links/" + peer.process().name();
     }
 
     // ---- clocks and disks ----
@@ -149,20 +164,20 @@ final class ProcessFaults {
 
     private static Injected offset(ProcessSite site, int millis) throws IOException {
         site.setClock(millis);
-        return new Injected(site.region() + " by " + millis + " ms", () -> site.setClock(0));
+        return new Injected(site.name() + " by " + millis + " ms", () -> site.setClock(0));
     }
 
     private Injected full(SplittableRandom random) {
         ProcessSite site = any(random);
         site.disk().fill();
-        return new Injected(site.region(), () -> site.disk().makeRoom());
+        return new Injected(site.name(), () -> site.disk().makeRoom());
     }
 
     private Injected syncs(SplittableRandom random) throws IOException {
         ProcessSite site = any(random);
         int percent = random.nextBoolean() ? 100 : 20;
         site.failSyncs(percent);
-        return new Injected(site.region() + ", " + percent + " % of syncs", () -> site.failSyncs(0));
+        return new Injected(site.name() + ", " + percent + " % of syncs", () -> site.failSyncs(0));
     }
 
     /**
@@ -174,7 +189,7 @@ final class ProcessFaults {
         site.pause();
         site.disk().losePower();
         site.kill();
-        return new Injected(site.region(), () -> {
+        return new Injected(site.name(), () -> {
             site.disk().restorePower();
             site.start();
         });
@@ -182,7 +197,7 @@ final class ProcessFaults {
 
     /**
      * Destroys a node's disk. First waits until the peers have everything that the node has acknowledged so far,
-     * because those taps must survive. At the end an operator retires the replica, and the node joins again.
+     * because those taps must survive. At the end the node joins again under its old name.
      */
     private Injected loseDisk(SplittableRandom random) throws Exception {
         soundLinks.lock();
@@ -192,17 +207,31 @@ final class ProcessFaults {
                     cluster.sites().stream().filter(other -> other != site).toList();
             long safeBefore = recorder.now();
             JsonNode state = http.get(state(site))
-                    .orElseThrow(() -> new IllegalStateException(site.region() + " does not say what it has"));
+                    .orElseThrow(() -> new IllegalStateException(site.name() + " does not say what it has"));
             String replica = state.path("replica").asText();
             await().atMost(PATIENCE).until(() -> allHave(others, replica, state));
+            if (!cluster.siblings(site).isEmpty()) {
+                // First only siblings get the node's taps, and then no node does. So a false "region" loses a tap.
+                silence(site, cluster.outside(site.region()));
+                silence(site, cluster.siblings(site));
+            }
             site.kill();
-            recorder.add(new Entry.Loss(site.region(), safeBefore, recorder.now()));
-            site.loseDisk();
-            return new Injected(site.region(), () -> replace(site, replica, others.get(0)));
+            recorder.add(new Entry.Loss(site.name(), safeBefore, recorder.now()));
+            site.process().loseDisk();
+            return new Injected(site.name(), () -> replace(site, replica, others.get(0)));
         } catch (Exception | Error e) {
             soundLinks.unlock();
             throw e;
         }
+    }
+
+    /** Drops what a node sends to these peers until its process ends, and lets clients tap for a moment. */
+    private void silence(ProcessSite site, List<ProcessSite> peers) throws IOException, InterruptedException {
+        for (ProcessSite peer : peers) {
+            http.call("PUT", link(site, peer), "{\"direction\":\"out\",\"state\":\"cut\"}");
+        }
+        long until = recorder.now() + SILENCED_MICROS;
+        await().until(() -> recorder.now() >= until);
     }
 
     private static String state(ProcessSite site) {
@@ -229,9 +258,12 @@ final class ProcessFaults {
         return state.path("shards").path(shard).path("vector").path(replica).asLong();
     }
 
+    /** An empty node retires its former life by itself. Without siblings an operator comes first, to test both. */
     private void replace(ProcessSite site, String replica, ProcessSite operator) throws Exception {
         try {
-            http.call("POST", operator.adminUrl() + "/v1/admin/retire", "{\"replica\":\"" + replica + "\"}");
+            if (cluster.siblings(site).isEmpty()) {
+                http.call("POST", operator.adminUrl() + "/v1/admin/retire", "{\"replica\":\"" + replica + "\"}");
+            }
             site.join();
         } finally {
             soundLinks.unlock();

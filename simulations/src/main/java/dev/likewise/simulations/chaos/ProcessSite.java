@@ -10,12 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** A node that is a process on this machine. Faults can break its disk, its clock and its syncs. */
 final class ProcessSite implements Site, AutoCloseable {
@@ -24,22 +22,24 @@ final class ProcessSite implements Site, AutoCloseable {
     private static final String FIU = "/usr/lib/fiu/";
 
     private final String region;
-    private final Path data;
+    private final String name;
     private final Path clock;
     private final Path control;
     private final Optional<LoopDisk> disk;
     private final NodeProcess process;
     private List<NodeProcess> all = List.of();
 
-    ProcessSite(Path home, String region, String host, Set<Tool> tools) throws IOException {
+    /** @param alone whether the region has no other node */
+    ProcessSite(Path home, String region, String node, boolean alone, String host, Set<Tool> tools) throws IOException {
         this.region = region;
-        this.clock = home.resolve(region + ".clock");
-        this.control = home.resolve(region + ".fiu");
+        this.name = alone ? region : region + "/" + node;
+        this.clock = home.resolve(node + ".clock");
+        this.control = home.resolve(node + ".fiu");
         this.disk = tools.contains(Tool.DISKS)
-                ? Optional.of(LoopDisk.make(home.resolve(region + ".img"), home.resolve(region + ".disk"), DISK_MIB))
+                ? Optional.of(LoopDisk.make(home.resolve(node + ".img"), home.resolve(node + ".disk"), DISK_MIB))
                 : Optional.empty();
-        this.data = disk.map(LoopDisk::mountPoint).orElse(home).resolve("data-" + region);
-        this.process = new NodeProcess(home, data, region, host)
+        Path data = disk.map(LoopDisk::mountPoint).orElse(home).resolve("data-" + node);
+        this.process = new NodeProcess(home, data, region, node, host)
                 .with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms")
                 .under(wrapper(tools));
         if (tools.contains(Tool.CLOCKS)) {
@@ -83,6 +83,11 @@ final class ProcessSite implements Site, AutoCloseable {
     @Override
     public String region() {
         return region;
+    }
+
+    @Override
+    public String name() {
+        return name;
     }
 
     @Override
@@ -132,15 +137,6 @@ final class ProcessSite implements Site, AutoCloseable {
         return disk.orElseThrow();
     }
 
-    /** Deletes the data directory. The node must not run. */
-    void loseDisk() throws IOException {
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
     /** Makes 0 to 100 percent of the syncs fail, until the process ends. */
     void failSyncs(int percent) throws IOException {
         String command = percent == 0
@@ -151,7 +147,7 @@ final class ProcessSite implements Site, AutoCloseable {
 
     /** Sets the offset of the wall clock. The node sees it within a second. */
     void setClock(long offsetMillis) throws IOException {
-        Path next = clock.resolveSibling(region + ".clock.next");
+        Path next = clock.resolveSibling(process.name() + ".clock.next");
         Files.writeString(next, String.format(Locale.ROOT, "%+.3f%n", offsetMillis / 1000.0));
         Files.move(next, clock, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

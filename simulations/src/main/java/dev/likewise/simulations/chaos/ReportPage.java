@@ -12,13 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The HTML report of a run: the verdicts, and charts of faults, tap rates, latencies and each region's counts. */
+/** The HTML report of a run: the verdicts, and charts of faults, tap rates, latencies and each node's counts. */
 final class ReportPage {
     private static final int ROW_TALL = 22;
     private static final int CHART_TALL = 150;
@@ -59,13 +60,14 @@ final class ReportPage {
                 + (good ? "Every promise was kept" : "A promise was broken") + "</h1>\n"
                 + "<p><code>" + Svg.escape(command) + "</code><br>" + Svg.escape(began) + ", " + summary() + "</p>\n"
                 + table()
+                + section("Taps at each node", nodes())
                 + section("Faults", faults())
                 + section("Taps a second: acknowledged, and (red) refused or without an answer", rates())
                 + section("How long an acknowledged tap took: median and 99th percentile (logarithmic)", latencies())
                 + history.all(Entry.Rest.class).stream()
                         .map(Entry.Rest::post)
                         .distinct()
-                        .map(post -> section("What regions counted for " + post, counts(post)))
+                        .map(post -> section("What nodes counted for " + post, counts(post)))
                         .collect(Collectors.joining())
                 + "</body></html>\n";
     }
@@ -110,6 +112,29 @@ final class ReportPage {
             }
         }
         return rows.append("</table>\n").toString();
+    }
+
+    private String nodes() {
+        StringBuilder rows = new StringBuilder("<table><tr><th>node<th>asked<th>durability region<th>durability node"
+                + "<th>stamped by another node<th>refused or unknown</tr>\n");
+        for (String node : history.nodes()) {
+            List<Predicate<Entry.Tap>> columns = List.of(
+                    tap -> true,
+                    Entry.Tap::onTwoDisks,
+                    tap -> tap.outcome() == Outcome.OK && !tap.onTwoDisks(),
+                    tap -> tap.outcome() == Outcome.OK && !tap.stampedBy(node),
+                    tap -> tap.outcome() != Outcome.OK);
+            rows.append("<tr><td>").append(Svg.escape(node));
+            for (Predicate<Entry.Tap> column : columns) {
+                long count = taps.stream()
+                        .filter(tap -> tap.node().equals(node))
+                        .filter(column)
+                        .count();
+                rows.append(String.format(Locale.ROOT, "<td class=\"number\">%,d", count));
+            }
+            rows.append("</tr>\n");
+        }
+        return rows.append("</table>").toString();
     }
 
     private Svg faults() {
@@ -179,10 +204,9 @@ final class ReportPage {
                 .toList();
         long most = reads.stream().mapToLong(Entry.Read::count).max().orElse(0);
         Map<String, List<Svg.Point>> lines = new LinkedHashMap<>();
-        history.all(Entry.Run.class)
-                .forEach(run -> run.regions().forEach(region -> lines.put(region, new ArrayList<>())));
+        history.nodes().forEach(node -> lines.put(node, new ArrayList<>()));
         for (Entry.Read read : reads) {
-            lines.computeIfAbsent(read.region(), region -> new ArrayList<>())
+            lines.computeIfAbsent(read.node(), node -> new ArrayList<>())
                     .add(new Svg.Point(read.end() / 1e6, share(read.count(), most)));
         }
         Svg chart = shaded().label(14, Long.toString(most));
@@ -245,7 +269,7 @@ final class ReportPage {
             svg { width: 100%; height: auto; display: block; border-bottom: 1px solid var(--quiet); }
             svg text { font: 11px system-ui, sans-serif; fill: var(--paper); } svg text.axis { fill: var(--quiet); }
             svg text.a { fill: var(--a); } svg text.b { fill: var(--b); } svg text.c { fill: var(--c); } svg text.d { fill: var(--d); }
-            .fault rect { fill: var(--fault); } .shade rect { fill: var(--shade); }
+            svg text.e { fill: var(--e); } .fault rect { fill: var(--fault); } .shade rect { fill: var(--shade); }
             polyline { fill: none; stroke-width: 1.6; } .a { stroke: var(--a); } .b { stroke: var(--b); } .c { stroke: var(--c); }
             .d { stroke: var(--d); } .e { stroke: var(--e); } .f, .g, .h, .i { stroke: var(--quiet); } polyline.bad { stroke: var(--bad); }
             """;

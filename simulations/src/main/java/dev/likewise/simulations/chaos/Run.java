@@ -80,7 +80,7 @@ public final class Run {
                 recorder.began().toString(),
                 plan.seed(),
                 plan.seconds(),
-                stage.sites().stream().map(Site::region).toList(),
+                stage.sites().stream().map(Site::name).toList(),
                 faults.stream().map(Fault::name).toList()));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
@@ -127,7 +127,7 @@ public final class Run {
         }
         if (plan.workloads().contains(Workload.FEED)) {
             for (Site site : stage.sites()) {
-                Follower follower = new Follower(stage, site, "follower-" + site.region());
+                Follower follower = new Follower(stage, site, "follower-" + site.name());
                 followers.add(follower);
                 players.add(follower::run);
             }
@@ -198,7 +198,7 @@ public final class Run {
                         .get(site.url() + path(post) + "/likes")
                         .map(said -> said.path("count").asLong())
                         .orElse(-1L);
-                recorder.add(new Entry.Rest(site.region(), post, count, likers(site, post)));
+                recorder.add(new Entry.Rest(site.name(), post, count, likers(site, post)));
             }
         }
         for (Pair pair : stage.tapped()) {
@@ -228,7 +228,7 @@ public final class Run {
         stage.http()
                 .get(site.url() + path(pair.post()) + "/edges/" + Http.encode(pair.user()))
                 .ifPresent(said -> recorder.add(new Entry.Register(
-                        site.region(),
+                        site.name(),
                         pair.user(),
                         pair.post(),
                         said.path("present").asBoolean(),

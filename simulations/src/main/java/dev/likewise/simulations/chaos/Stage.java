@@ -20,7 +20,13 @@ record Stage(Recorder recorder, List<? extends Site> sites, Http http, Stop stop
         return Site.any(sites, random);
     }
 
-    /** The region to which a client fails over. */
+    /** Any node of a region, as a load balancer chooses it. */
+    Site anyIn(String region, SplittableRandom random) {
+        return Site.any(
+                sites.stream().filter(site -> site.region().equals(region)).toList(), random);
+    }
+
+    /** The node to which a client fails over: the next sibling, or the first node of the next region. */
     Site next(Site site) {
         return sites.get((sites.indexOf(site) + 1) % sites.size());
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Watches posts in one region by server-sent events, and reconnects when the stream breaks. */
+/** Watches posts at one node by server-sent events, and reconnects when the stream breaks. */
 final class Watcher {
     private static final long AGAIN_MILLIS = 300;
     private static final AtomicInteger STREAMS = new AtomicInteger();
@@ -29,7 +29,7 @@ final class Watcher {
     /** Watches until {@code over}. That comes after the last tap, because streams must end on the count at rest. */
     Void run(Stop over) throws InterruptedException {
         while (!over.isAsked()) {
-            Stream current = new Stream(stage.recorder(), site.region(), posts);
+            Stream current = new Stream(stage.recorder(), site.name(), posts);
             CompletableFuture<Void> end = stage.http()
                     .follow(
                             site.url() + "/v1/likes/stream?posts="
@@ -49,16 +49,16 @@ final class Watcher {
 
         private final Recorder recorder;
         private final String name;
-        private final String region;
+        private final String node;
         private final List<String> posts;
         private final long begin;
         private Flow.Subscription subscription;
 
-        Stream(Recorder recorder, String region, List<String> posts) {
+        Stream(Recorder recorder, String node, List<String> posts) {
             this.recorder = recorder;
-            this.region = region;
+            this.node = node;
             this.posts = posts;
-            this.name = region + "-" + STREAMS.incrementAndGet();
+            this.name = node + "-" + STREAMS.incrementAndGet();
             this.begin = recorder.now();
         }
 
@@ -75,7 +75,7 @@ final class Watcher {
                 JsonNode said = Http.json(line.substring(DATA.length()));
                 recorder.add(new Entry.Push(
                         name,
-                        region,
+                        node,
                         said.path("post").asText(),
                         at,
                         said.path("count").asLong()));
@@ -99,7 +99,7 @@ final class Watcher {
                 }
             }
             long end = recorder.now();
-            posts.forEach(post -> recorder.add(new Entry.Watch(name, region, post, begin, end, open)));
+            posts.forEach(post -> recorder.add(new Entry.Watch(name, node, post, begin, end, open)));
         }
     }
 }

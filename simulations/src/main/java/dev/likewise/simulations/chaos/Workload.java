@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** What clients do. Workloads can run together, because each has posts of its own. */
 public enum Workload {
-    HOT("new users like one post, in any region, and try the next region if they get no answer; counts are read"),
+    HOT("new users like one post, at any node, and try the next node if they get no answer; counts are read"),
     TOGGLES("few users like and unlike few posts, each from two regions at once, with retries that fail over"),
-    SESSIONS("users who carry a session tap in one region and read in another at once"),
-    LIVE("watchers in every region, by server-sent events, on posts that are tapped"),
-    FEED("followers of every region's change feed, which go on from their cursor, while posts are tapped");
+    SESSIONS("users tap at one node and read at another at once: with a session anywhere, without in one region"),
+    LIVE("watchers at every node, by server-sent events, on posts that are tapped"),
+    FEED("followers of every node's change feed, which go on from their cursor, while posts are tapped");
 
     /** The number of tapping threads in each workload. */
     private static final int TAPPERS = 4;
@@ -57,11 +58,12 @@ public enum Workload {
         for (int i = 0; i < TAPPERS; i++) {
             String name = name().toLowerCase(Locale.ROOT) + "-" + i;
             SplittableRandom own = random.split();
+            boolean carries = i > 0;
             players.add(() -> {
                 switch (this) {
                     case HOT, LIVE, FEED -> likeOnePost(stage, name, pauseMillis, own);
                     case TOGGLES -> toggle(stage, name, pauseMillis, own);
-                    case SESSIONS -> carrySessions(stage, name, pauseMillis, own);
+                    case SESSIONS -> tapAndRead(stage, name, carries, pauseMillis, own);
                 }
                 return null;
             });
@@ -107,18 +109,20 @@ public enum Workload {
         }
     }
 
-    /** A user with a session taps in one region and reads in another. */
-    private void carrySessions(Stage stage, String name, long pauseMillis, SplittableRandom random)
+    /** A user taps at one node and reads at another. A user who carries no session stays in one region. */
+    private void tapAndRead(Stage stage, String name, boolean carries, long pauseMillis, SplittableRandom random)
             throws InterruptedException {
         for (int user = 0; !stage.stop().isAsked(); user++) {
-            Client client = new Client(stage, name + "-" + user, true);
+            Client client = new Client(stage, name + "-" + user, carries);
+            String region = stage.any(random).region();
+            Supplier<Site> sites = () -> carries ? stage.any(random) : stage.anyIn(region, random);
             for (int tap = 0; tap < TAPS_PER_SESSION && !stage.stop().pause(pauseMillis); tap++) {
                 String post = anyPost(random);
-                if (client.tap(stage.any(random), post, random.nextInt(3) > 0, "") == Outcome.UNKNOWN) {
+                if (client.tap(sites.get(), post, random.nextInt(3) > 0, "") == Outcome.UNKNOWN) {
                     // No check can tell what this user must see from now on, so the next user takes over.
                     break;
                 }
-                client.read(stage.any(random), post);
+                client.read(sites.get(), post);
             }
         }
     }

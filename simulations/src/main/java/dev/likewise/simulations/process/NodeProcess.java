@@ -3,10 +3,13 @@ package dev.likewise.simulations.process;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** A node in a process of its own. It keeps its ports and its disk across restarts. Not thread-safe. */
 public final class NodeProcess implements AutoCloseable {
@@ -166,6 +169,15 @@ public final class NodeProcess implements AutoCloseable {
 
     public void kill() throws InterruptedException {
         child.kill();
+    }
+
+    /** Deletes the data directory. The node must not run. */
+    public void loseDisk() throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     public String url() {

@@ -61,6 +61,7 @@ class ChaosCommandTest {
                 .isEqualTo(came < 3);
         assertThat(Files.readString(out.resolve("report.html")))
                 .contains("Every promise was kept")
+                .contains("<td>us<td")
                 .contains("<polyline class=\"a\"");
     }
 
@@ -68,11 +69,11 @@ class ChaosCommandTest {
     void aHistoryIsJudgedAgain() throws IOException {
         Path history = directory.resolve("history.jsonl");
         Files.writeString(history, """
-                {"entry":"run","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"regions":["us"],"faults":["cut"]}
-                {"entry":"tap","region":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
-                "status":201,"changed":true,"count":1,"version":"v"}
-                {"entry":"rest","region":"us","post":"p","count":0,"likers":[]}
-                {"entry":"register","region":"us","user":"u","post":"p","present":false,"version":""}
+                {"entry":"run","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["cut"]}
+                {"entry":"tap","node":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
+                "status":201,"changed":true,"count":1,"version":"v","durability":"node"}
+                {"entry":"rest","node":"us","post":"p","count":0,"likers":[]}
+                {"entry":"register","node":"us","user":"u","post":"p","present":false,"version":""}
                 {"entry":"end","at":9}
                 """);
 
@@ -91,7 +92,7 @@ class ChaosCommandTest {
     @Test
     void aDirectoryIsTakenAsTheHistoryInItAndACutOneIsNotJudged() throws IOException {
         Files.writeString(directory.resolve("history.jsonl"), """
-                {"entry":"run","command":"c","began":"","seed":1,"seconds":1,"regions":["us"],"faults":[]}
+                {"entry":"run","command":"c","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":[]}
                 {"entry":"tap","regi""");
 
         assertThat(run("--check", directory.toString())).isEqualTo(2);
@@ -113,6 +114,8 @@ class ChaosCommandTest {
             delimiter = '|',
             value = {
                 "--seconds 0 | --seconds: 0 (expected: 1 to 86400)",
+                "--nodes 4 | --nodes: 4 (expected: 1 to 3)",
+                "--faults split | --faults: split needs --nodes 2 or more",
                 "--rate 10001 | --rate: 10001 (expected: 1 to 10000)",
                 "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed)",
                 "--faults quake | --faults: quake (expected: all, or one of cut,",

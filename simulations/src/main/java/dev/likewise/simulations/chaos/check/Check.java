@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -24,6 +25,11 @@ public enum Check {
             history.all(Entry.Trouble.class)
                     .forEach(trouble -> verdict.require(false, "at %.1f s: %s", trouble.at() / 1e6, trouble.what()));
             verdict.require(!history.taps().isEmpty(), "nobody tapped, so nothing was shown");
+            if (history.nodes().stream().anyMatch(history::hasSiblings)) {
+                verdict.require(
+                        history.all(Entry.Tap.class).stream().anyMatch(Entry.Tap::onTwoDisks),
+                        "no tap was answered with the durability \"region\"");
+            }
             List<String> never = neverCame(history);
             if (!never.isEmpty()) {
                 verdict.leaveOut(never.size() + " of the " + allowed(history).size()
@@ -51,7 +57,7 @@ public enum Check {
 
     /**
      * For each pair the tap with the highest version wins, whether it is acknowledged or unknown. If no answer named
-     * the register's version, an unknown tap must have asked for the register's state.
+     * the register's version, a tap that can win unseen must have asked for the register's state.
      */
     WINNERS("acknowledged taps survive, and of each pair the last one wins") {
         @Override
@@ -102,7 +108,7 @@ public enum Check {
                     .anyMatch(tap -> tap.like() == stored.present()
                             && (answered.contains(version)
                                     ? tap.version().equals(version)
-                                    : tap.outcome() == Outcome.UNKNOWN));
+                                    : mayWinUnseen(history, tap)));
             verdict.require(
                     explained,
                     "%s: the register is %s with %s, which no tap asked for",
@@ -110,9 +116,18 @@ public enum Check {
                     stored.present() ? "a like" : "an unlike",
                     version);
         }
+
+        /**
+         * If two nodes took a tap, the fence puts the copy without an answer below the answered copy. So that copy wins
+         * only if the answered copy is lost, or if clocks are wrong.
+         */
+        private static boolean mayWinUnseen(Observed history, Entry.Tap tap) {
+            return tap.outcome() == Outcome.UNKNOWN
+                    || (history.mayBeTakenTwice(tap) && (history.isAtRisk(tap) || history.clocks() == Clocks.WRONG));
+        }
     },
 
-    /** At rest each region counts and lists exactly the users whose register holds a like. */
+    /** At rest each node counts and lists exactly the users whose register holds a like. */
     AGREEMENT("at rest all regions count exactly the likers") {
         @Override
         void check(Observed history, Verdict.Builder verdict) {
@@ -125,29 +140,26 @@ public enum Check {
             }
             Set<String> tapped = new HashSet<>();
             history.taps().keySet().forEach(pair -> tapped.add(pair.post()));
-            List<String> regions = history.all(Entry.Run.class).stream()
-                    .flatMap(run -> run.regions().stream())
-                    .toList();
-            verdict.require(!regions.isEmpty(), "the run has no regions");
+            verdict.require(!history.nodes().isEmpty(), "the run has no regions");
             for (String post : tapped) {
-                for (String region : regions) {
-                    checkPost(history, verdict, region, post, likers.getOrDefault(post, Set.of()));
+                for (String node : history.nodes()) {
+                    checkPost(history, verdict, node, post, likers.getOrDefault(post, Set.of()));
                 }
             }
         }
 
         private static void checkPost(
-                Observed history, Verdict.Builder verdict, String region, String post, Set<String> likers) {
-            Entry.Rest rest = history.rest(region, post).orElse(null);
+                Observed history, Verdict.Builder verdict, String node, String post, Set<String> likers) {
+            Entry.Rest rest = history.rest(node, post).orElse(null);
             if (rest == null) {
-                verdict.require(false, "%s in %s: was not looked at when all was at rest", post, region);
+                verdict.require(false, "%s in %s: was not looked at when all was at rest", post, node);
                 return;
             }
             verdict.require(
                     rest.count() == likers.size(),
                     "%s in %s: counts %d, but %d like it",
                     post,
-                    region,
+                    node,
                     rest.count(),
                     likers.size());
             Set<String> listed = new HashSet<>(rest.likers());
@@ -155,7 +167,7 @@ public enum Check {
                     listed.size() == rest.likers().size() && listed.equals(likers),
                     "%s in %s: lists %d likers; first that differs: %s",
                     post,
-                    region,
+                    node,
                     rest.likers().size(),
                     firstDifference(post, listed, likers));
         }
@@ -181,7 +193,8 @@ public enum Check {
         private static final long UNKNOWN = Long.MIN_VALUE;
 
         /** An answer with a count. */
-        record Answer(String region, String post, boolean session, long begin, long end, long count, long asOf) {}
+        record Answer(
+                String node, String user, String post, boolean session, long begin, long end, long count, long asOf) {}
 
         @Override
         void check(Observed history, Verdict.Builder verdict) {
@@ -194,7 +207,8 @@ public enum Check {
                         history,
                         verdict,
                         new Answer(
-                                read.region(),
+                                read.node(),
+                                read.user(),
                                 read.post(),
                                 read.session(),
                                 read.begin(),
@@ -208,7 +222,8 @@ public enum Check {
                             history,
                             verdict,
                             new Answer(
-                                    tap.region(),
+                                    tap.node(),
+                                    tap.user(),
                                     tap.post(),
                                     tap.session(),
                                     tap.begin(),
@@ -221,8 +236,13 @@ public enum Check {
 
         private static void checkAnswer(Observed history, Verdict.Builder verdict, Answer answer) {
             PossibleCounts possible = history.possible(answer.post());
+            // Only a request with a user is forwarded.
+            List<String> servers = answer.user().isEmpty() ? List.of(answer.node()) : history.regionOf(answer.node());
             long least = Math.max(
-                    possible.least(answer.region(), answer.begin(), answer.end()),
+                    servers.stream()
+                            .mapToLong(node -> possible.least(node, answer.begin(), answer.end()))
+                            .min()
+                            .orElseThrow(),
                     possible.leastAsOf(Math.min(answer.asOf(), answer.begin()), answer.end()));
             long most = possible.most(answer.end());
             long overlay = answer.session() ? OVERLAY : 0;
@@ -230,7 +250,7 @@ public enum Check {
                     answer.count() >= least - overlay && answer.count() <= most + overlay,
                     "%s in %s at %.3f s: counted %d, possible are %d to %d",
                     answer.post(),
-                    answer.region(),
+                    answer.node(),
                     answer.end() / 1e6,
                     answer.count(),
                     least,
@@ -260,7 +280,7 @@ public enum Check {
                             .add(read));
             acts.forEach((pair, list) -> {
                 list.sort(Comparator.comparingLong(this::begin));
-                checkSession(verdict, pair, list);
+                checkSession(history, verdict, pair, list);
             });
         }
 
@@ -268,7 +288,7 @@ public enum Check {
             return act instanceof Entry.Tap tap ? tap.begin() : ((Entry.Read) act).begin();
         }
 
-        private static void checkSession(Verdict.Builder verdict, Pair pair, List<Entry> acts) {
+        private static void checkSession(Observed history, Verdict.Builder verdict, Pair pair, List<Entry> acts) {
             boolean liked = false;
             for (Entry act : acts) {
                 if (act instanceof Entry.Read read) {
@@ -276,17 +296,18 @@ public enum Check {
                             read.liked() == liked,
                             "%s in %s at %.3f s: liked=%b, but the session's own last tap says %b",
                             pair,
-                            read.region(),
+                            read.node(),
                             read.end() / 1e6,
                             read.liked(),
                             liked);
                 } else if (act instanceof Entry.Tap tap && tap.outcome() == Outcome.OK) {
                     boolean changes = tap.like() != liked;
+                    // The second node that takes a tap may find the first copy, and then changes nothing.
                     verdict.require(
-                            tap.changed() == changes,
+                            tap.changed() == changes || (changes && history.mayBeTakenTwice(tap)),
                             "%s in %s at %.3f s: a tap that changes %s said changed=%b",
                             pair,
-                            tap.region(),
+                            tap.node(),
                             tap.end() / 1e6,
                             changes ? "something" : "nothing",
                             tap.changed());
@@ -296,6 +317,60 @@ public enum Check {
                     return;
                 }
             }
+        }
+    },
+
+    /** A user without a session who stays in one region sees the last tap at each node that is known to have it. */
+    REGION_TAPS("users without a session see their own taps at each node of their region") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            if (history.clocks() == Clocks.WRONG) {
+                verdict.leaveOut("not promised where clocks are off by more than max-clock-drift");
+                return;
+            }
+            if (history.nodes().stream().anyMatch(node -> history.regionOf(node).size() > 2)) {
+                verdict.leaveOut("an answer does not say which of three or more nodes have the tap");
+            }
+            for (Entry.Read read : history.all(Entry.Read.class)) {
+                if (!read.session()) {
+                    decidingTap(history, read)
+                            .ifPresent(tap -> verdict.require(
+                                    read.liked() == tap.like(),
+                                    "%s in %s at %.3f s: liked=%b, but the user's last tap, in %s, says %b",
+                                    new Pair(read.post(), read.user()),
+                                    read.node(),
+                                    read.end() / 1e6,
+                                    read.liked(),
+                                    tap.node(),
+                                    tap.like()));
+                }
+            }
+        }
+
+        /** The tap that a read must show; empty if the history allows both answers. */
+        private static Optional<Entry.Tap> decidingTap(Observed history, Entry.Read read) {
+            List<Entry.Tap> begun = history.taps().getOrDefault(new Pair(read.post(), read.user()), List.of()).stream()
+                    .filter(tap -> tap.begin() <= read.end())
+                    .sorted(Comparator.comparingLong(Entry.Tap::begin))
+                    .toList();
+            Entry.Tap last = null;
+            // The highest version that a node may lack. A later tap at that node may get a lower version, and lose.
+            String unshared = "";
+            for (Entry.Tap tap : begun) {
+                boolean inTurn = tap.end() < read.begin() && (last == null || last.end() < tap.begin());
+                if (!inTurn
+                        || tap.outcome() != Outcome.OK
+                        || !history.regionOf(read.node()).contains(tap.node())) {
+                    return Optional.empty();
+                }
+                if (!history.isOnWholeRegion(tap) && tap.version().compareTo(unshared) > 0) {
+                    unshared = tap.version();
+                }
+                last = tap;
+            }
+            return last != null && history.isPromised(last) && last.version().compareTo(unshared) > 0
+                    ? Optional.of(last)
+                    : Optional.empty();
         }
     },
 
@@ -312,12 +387,12 @@ public enum Check {
                 List<Entry.Push> seen = pushes.getOrDefault(new Watched(watch.stream(), watch.post()), List.of());
                 PossibleCounts counts = history.possible(watch.post());
                 for (Entry.Push push : seen) {
-                    long least = counts.least(push.region(), watch.begin(), push.at());
+                    long least = counts.least(push.node(), watch.begin(), push.at());
                     verdict.require(
                             push.count() >= least && push.count() <= counts.most(push.at()),
                             "%s in %s at %.3f s: %d was pushed, possible are %d to %d",
                             push.post(),
-                            push.region(),
+                            push.node(),
                             push.at() / 1e6,
                             push.count(),
                             least,
@@ -331,14 +406,14 @@ public enum Check {
 
         private static void checkEnd(
                 Observed history, Verdict.Builder verdict, Entry.Watch watch, List<Entry.Push> seen) {
-            long rest = history.rest(watch.region(), watch.post())
+            long rest = history.rest(watch.node(), watch.post())
                     .map(Entry.Rest::count)
                     .orElse(0L);
             verdict.require(
                     !seen.isEmpty() && seen.get(seen.size() - 1).count() == rest,
                     "%s in %s: stream %s ends on %s, at rest it is %d",
                     watch.post(),
-                    watch.region(),
+                    watch.node(),
                     watch.stream(),
                     seen.isEmpty() ? "nothing" : seen.get(seen.size() - 1).count(),
                     rest);

@@ -8,6 +8,9 @@ import java.util.List;
 /**
  * One line of a history. All times are microseconds since the run began. All clients share one monotonic clock, so any
  * two times can be compared.
+ *
+ * <p>A {@code node} is the node that the client asked. Its name is {@code us/us-1}, as in a version, or only {@code us}
+ * if the region has one node.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "entry")
 @JsonSubTypes({
@@ -33,7 +36,7 @@ public sealed interface Entry {
      * @param seconds how long faults and taps went on
      * @param faults the names of the allowed faults; each injected fault has a line of its own
      */
-    record Run(String command, String began, long seed, long seconds, List<String> regions, List<String> faults)
+    record Run(String command, String began, long seed, long seconds, List<String> nodes, List<String> faults)
             implements Entry {}
 
     /**
@@ -42,11 +45,12 @@ public sealed interface Entry {
      * @param like false for an unlike
      * @param session whether the client sent its session, which affects {@code changed} and {@code count}
      * @param status the HTTP status; 0 without an answer
-     * @param count −1 if the answer has none
+     * @param count −1 if the answer has none, or repeats an earlier answer
      * @param version empty if the answer has none; versions sort as their texts do
+     * @param durability {@code region} or {@code node}, as the answer says; empty without an answer
      */
     record Tap(
-            String region,
+            String node,
             String user,
             String post,
             boolean like,
@@ -57,8 +61,19 @@ public sealed interface Entry {
             int status,
             boolean changed,
             long count,
-            String version)
-            implements Entry {}
+            String version,
+            String durability)
+            implements Entry {
+        /** Whether the answer says that a second node of the region has the tap. */
+        public boolean onTwoDisks() {
+            return durability.equals("region");
+        }
+
+        /** Whether the version names this node. After forwarding, that is not the node that the client asked. */
+        public boolean stampedBy(String name) {
+            return version.contains("@" + name + "/");
+        }
+    }
 
     /**
      * An answered read of a count.
@@ -69,7 +84,7 @@ public sealed interface Entry {
      * @param asOf the time up to which the node claims to have the taps of all regions; may be negative
      */
     record Read(
-            String region,
+            String node,
             String user,
             String post,
             boolean session,
@@ -86,7 +101,7 @@ public sealed interface Entry {
      * @param stream names the connection
      * @param at when it was received
      */
-    record Push(String stream, String region, String post, long at, long count) implements Entry {}
+    record Push(String stream, String node, String post, long at, long count) implements Entry {}
 
     /**
      * A client watched a post.
@@ -95,7 +110,7 @@ public sealed interface Entry {
      * @param end when the stream broke, or when the client closed it
      * @param open whether the stream stayed open until the cluster was at rest
      */
-    record Watch(String stream, String region, String post, long begin, long end, boolean open) implements Entry {}
+    record Watch(String stream, String node, String post, long begin, long end, boolean open) implements Entry {}
 
     /**
      * An event of a node's change feed.
@@ -104,7 +119,7 @@ public sealed interface Entry {
      * @param id the same in every read of the event
      * @param user empty if the event has none
      */
-    record Event(String reader, String region, String replica, String id, String post, String user, long delta)
+    record Event(String reader, String node, String replica, String id, String post, String user, long delta)
             implements Entry {
         /** The reader of the whole feed at rest. */
         public static final String REST = "rest";
@@ -120,21 +135,21 @@ public sealed interface Entry {
             implements Entry {}
 
     /**
-     * A disk was destroyed. Taps that its region acknowledged from {@code safeBefore} on may be lost.
+     * A disk was destroyed. Taps that its node acknowledged alone from {@code safeBefore} on may be lost.
      *
      * @param safeBefore all peers reported that they had the taps acknowledged before this time
      */
-    record Loss(String region, long safeBefore, long at) implements Entry {}
+    record Loss(String node, long safeBefore, long at) implements Entry {}
 
-    /** A region's answer for a post at rest. */
-    record Rest(String region, String post, long count, List<String> likers) implements Entry {}
+    /** A node's answer for a post at rest. */
+    record Rest(String node, String post, long count, List<String> likers) implements Entry {}
 
     /**
      * The register of a pair at rest.
      *
      * @param version empty if there is no register
      */
-    record Register(String region, String user, String post, boolean present, String version) implements Entry {}
+    record Register(String node, String user, String post, boolean present, String version) implements Entry {}
 
     /** A failure of the run itself, such as a fault that did not end or regions that did not come to rest. */
     record Trouble(String what, long at) implements Entry {}

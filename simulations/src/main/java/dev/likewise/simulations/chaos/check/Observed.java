@@ -14,14 +14,19 @@ import java.util.stream.Collectors;
 
 /** A history, indexed for the checks. */
 public final class Observed {
+    /** A tap that was answered sooner has not waited for a {@code forward-timeout}, which is 150 ms. */
+    private static final long FORWARD_TIMEOUT_MICROS_LEAST = 140_000;
+
     private final List<Entry> entries;
     private final Map<Pair, List<Entry.Tap>> taps;
     private final List<Entry.Loss> losses;
+    private final List<String> nodes;
+    private final Map<String, List<String>> regions;
     private final Map<Place, Entry.Rest> rest;
     private final Map<String, PossibleCounts> possible = new HashMap<>();
 
-    /** A post in one region. */
-    private record Place(String region, String post) {}
+    /** A post in one node. */
+    private record Place(String node, String post) {}
 
     public Observed(List<Entry> entries) {
         this.entries = List.copyOf(entries);
@@ -30,8 +35,30 @@ public final class Observed {
                 .collect(Collectors.groupingBy(
                         tap -> new Pair(tap.post(), tap.user()), LinkedHashMap::new, Collectors.toList()));
         this.losses = all(Entry.Loss.class);
+        this.nodes = all(Entry.Run.class).stream()
+                .flatMap(run -> run.nodes().stream())
+                .toList();
+        this.regions = nodes.stream().collect(Collectors.groupingBy(Observed::regionName));
         this.rest = all(Entry.Rest.class).stream()
-                .collect(Collectors.toMap(one -> new Place(one.region(), one.post()), one -> one, (a, b) -> b));
+                .collect(Collectors.toMap(one -> new Place(one.node(), one.post()), one -> one, (a, b) -> b));
+    }
+
+    private static String regionName(String node) {
+        return node.split("/", 2)[0];
+    }
+
+    /** The names of all nodes of the run. */
+    public List<String> nodes() {
+        return nodes;
+    }
+
+    /** A node and its siblings. Each of them may serve a user's request to that node. */
+    List<String> regionOf(String node) {
+        return regions.getOrDefault(regionName(node), List.of(node));
+    }
+
+    boolean hasSiblings(String node) {
+        return regionOf(node).size() > 1;
     }
 
     /** The bounds of a post's count over time. Not thread-safe. */
@@ -74,12 +101,33 @@ public final class Observed {
         return losses;
     }
 
-    /** Whether the disk that acknowledged a tap was destroyed, perhaps before a peer had the tap. */
+    /**
+     * Whether a destroyed disk may have had the only copy of a tap. A region loses one disk at a time, so a tap on two
+     * disks is never at risk.
+     */
     boolean isAtRisk(Entry.Tap tap) {
-        return losses.stream()
-                .anyMatch(loss -> loss.region().equals(tap.region())
-                        && tap.end() >= loss.safeBefore()
-                        && tap.begin() <= loss.at());
+        return !tap.onTwoDisks()
+                && losses.stream()
+                        .anyMatch(loss -> isTakenBy(tap, loss.node())
+                                && tap.end() >= loss.safeBefore()
+                                && tap.begin() <= loss.at());
+    }
+
+    /** Whether the answer shows that this node took the tap. */
+    boolean isTakenBy(Entry.Tap tap, String node) {
+        return regionOf(tap.node()).contains(node) && (!hasSiblings(node) || tap.stampedBy(node));
+    }
+
+    /** Whether the answer shows that each node of the region has the tap. It never does for three or more nodes. */
+    boolean isOnWholeRegion(Entry.Tap tap) {
+        List<String> region = regionOf(tap.node());
+        return region.size() <= (tap.onTwoDisks() ? 2 : 1) && region.stream().anyMatch(node -> isTakenBy(tap, node));
+    }
+
+    /** Whether the user's home may have taken a tap without an answer in time, so that a sibling took the tap too. */
+    boolean mayBeTakenTwice(Entry.Tap tap) {
+        return hasSiblings(tap.node())
+                && (tap.outcome() == Outcome.UNKNOWN || tap.end() - tap.begin() >= FORWARD_TIMEOUT_MICROS_LEAST);
     }
 
     /** Whether a tap must survive. */
@@ -98,8 +146,8 @@ public final class Observed {
         return found;
     }
 
-    /** A region's answer for a post at rest; empty if the run did not ask. */
-    Optional<Entry.Rest> rest(String region, String post) {
-        return Optional.ofNullable(rest.get(new Place(region, post)));
+    /** A node's answer for a post at rest; empty if the run did not ask. */
+    Optional<Entry.Rest> rest(String node, String post) {
+        return Optional.ofNullable(rest.get(new Place(node, post)));
     }
 }

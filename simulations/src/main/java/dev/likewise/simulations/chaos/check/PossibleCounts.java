@@ -13,9 +13,9 @@ import java.util.stream.LongStream;
  *
  * <p>The upper bound counts each like that has begun, unless its answer says that it changed nothing. It counts likes
  * and not users: two regions that have not heard of each other both count the same user for a while. No column holds
- * more than the likes of its own region.
+ * more than the likes of its own region. A tap that may have failed over counts once for each node of its region.
  *
- * <p>The lower bound counts the pairs that no client unlikes and whose like the region has acknowledged. It subtracts
+ * <p>The lower bound counts the pairs that no client unlikes and whose like the node is known to have. It subtracts
  * each unlike of another pair that has begun, because an unlike may arrive before the like that it takes back.
  */
 final class PossibleCounts {
@@ -29,14 +29,23 @@ final class PossibleCounts {
         unlikes = new Moments(changing(history, post, false));
         List<List<Entry.Tap>> lasting = history.onlyLiked(post);
         everywhere = new Moments(firstEnds(history, lasting, tap -> true));
-        lasting.stream()
-                .flatMap(List::stream)
-                .map(Entry.Tap::region)
-                .distinct()
-                .forEach(region -> acknowledged.put(
-                        region,
-                        new Moments(
-                                firstEnds(history, lasting, tap -> tap.region().equals(region)))));
+        for (String node : history.nodes()) {
+            acknowledged.put(node, new Moments(firstEnds(history, lasting, tap -> isCountedAt(history, tap, node))));
+        }
+    }
+
+    /**
+     * A sibling's like counts only if it is the pair's only tap. Otherwise the column of another region may hold the
+     * like, and this node may lack that column.
+     */
+    private static boolean isCountedAt(Observed history, Entry.Tap tap, String node) {
+        return history.isTakenBy(tap, node)
+                || (history.regionOf(tap.node()).contains(node)
+                        && history.isOnWholeRegion(tap)
+                        && history.taps()
+                                        .get(new Observed.Pair(tap.post(), tap.user()))
+                                        .size()
+                                == 1);
     }
 
     private static LongStream changing(Observed history, String post, boolean like) {
@@ -44,8 +53,15 @@ final class PossibleCounts {
                 .filter(entry -> entry.getKey().post().equals(post))
                 .flatMap(entry -> entry.getValue().stream())
                 .filter(tap -> tap.like() == like)
-                .filter(tap -> tap.outcome() == Outcome.UNKNOWN || tap.changed() || tap.session())
-                .mapToLong(Entry.Tap::begin);
+                .flatMapToLong(tap -> LongStream.generate(tap::begin).limit(columnsMoved(history, tap)));
+    }
+
+    /** How many columns a tap has moved at most. */
+    private static int columnsMoved(Observed history, Entry.Tap tap) {
+        if (history.mayBeTakenTwice(tap)) {
+            return history.regionOf(tap.node()).size();
+        }
+        return tap.outcome() == Outcome.UNKNOWN || tap.changed() || tap.session() ? 1 : 0;
     }
 
     private static LongStream firstEnds(Observed history, List<List<Entry.Tap>> pairs, Predicate<Entry.Tap> which) {
@@ -65,9 +81,9 @@ final class PossibleCounts {
         return likes.before(end);
     }
 
-    /** The lower bound for a request to {@code region} that lasts from {@code begin} to {@code end}. */
-    long least(String region, long begin, long end) {
-        Moments own = acknowledged.get(region);
+    /** The lower bound for a request that {@code node} serves, and that lasts from {@code begin} to {@code end}. */
+    long least(String node, long begin, long end) {
+        Moments own = acknowledged.get(node);
         return atLeast(own == null ? 0 : own.before(begin), end);
     }
 

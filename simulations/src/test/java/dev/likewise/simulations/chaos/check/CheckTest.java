@@ -31,6 +31,7 @@ class CheckTest {
                 tap("us", "s", "q", true, true, 3, Outcome.OK, 1, V3),
                 read("us", "", "p", false, 4, 1, false, 0),
                 read("eu", "s", "q", true, 4, 1, true, 0),
+                read("eu", "u2", "p", false, 4, 1, true, 0),
                 new Entry.Push("us-1", "us", "p", 5 * SECOND, 1),
                 new Entry.Push("us-1", "us", "p", 6 * SECOND, 2),
                 new Entry.Watch("us-1", "us", "p", 0, 9 * SECOND, true),
@@ -71,7 +72,8 @@ class CheckTest {
                 outcome == Outcome.OK ? 201 : outcome == Outcome.FAIL ? 400 : 0,
                 outcome == Outcome.OK,
                 outcome == Outcome.OK ? count : -1,
-                version);
+                version,
+                outcome == Outcome.OK ? "node" : "");
     }
 
     private static Entry.Tap unknown(String user, boolean like, long second) {
@@ -154,7 +156,7 @@ class CheckTest {
         List<Entry> history = without(Entry.Register.class, 0);
         history.replaceAll(
                 entry -> entry instanceof Entry.Rest rest && rest.post().equals("p")
-                        ? new Entry.Rest(rest.region(), "p", 1, List.of("u2"))
+                        ? new Entry.Rest(rest.node(), "p", 1, List.of("u2"))
                         : entry);
 
         assertThat(broken(history)).anyMatch(line -> line.contains("its register was not looked at"));
@@ -318,7 +320,7 @@ class CheckTest {
         List<Entry> history = altered(Entry.Register.class, 0, r -> new Entry.Register("us", "u1", "p", false, ""));
         history.replaceAll(
                 entry -> entry instanceof Entry.Rest rest && rest.post().equals("p")
-                        ? new Entry.Rest(rest.region(), "p", 1, List.of("u2"))
+                        ? new Entry.Rest(rest.node(), "p", 1, List.of("u2"))
                         : entry);
         history.replaceAll(entry -> entry instanceof Entry.Push push && push.count() == 2
                 ? new Entry.Push("us-1", "us", "p", push.at(), 1)

@@ -1,0 +1,232 @@
+package dev.likewise.simulations.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.simulations.chaos.Http;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One of two nodes fails under load and loses its disk, while its region is cut off from the other region.
+ *
+ * <p>The victim's frames wait in its own process before they leave. So its last records die with it, and an answer that
+ * did not wait for the sibling loses a like. The last round proves that, with {@code acks node}.
+ */
+class LostSiblingTest {
+    private static final int CLIENTS_PER_NODE = 8;
+    private static final int CLIENT_PAUSE_MILLIS = 10;
+    private static final int WARM_UP_LIKES = 600;
+    private static final int SLOW_MILLIS = 500;
+    private static final int RECOVERY_MILLIS = 1_000;
+    private static final int OBSERVED_MILLIS = 2_500;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private final Http http = new Http();
+    private final LikeClient client = new LikeClient();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private NodeProcess victim;
+    private NodeProcess survivor;
+    private NodeProcess far;
+    private List<NodeProcess> all;
+
+    /** A like, with its times in milliseconds. */
+    private record Like(NodeProcess node, String user, long begin, long end, LikeClient.Answer answer) {
+        boolean isAcknowledged() {
+            return answer.isAcknowledgement();
+        }
+
+        boolean isOnTwoDisks() {
+            return answer.body().contains("\"durability\":\"region\"");
+        }
+
+        long took() {
+            return end - begin;
+        }
+    }
+
+    /** The likes of one post, and when the victim failed. */
+    private record Round(String post, List<Like> likes, long failedAt) {
+        List<String> users(Predicate<Like> which) {
+            return likes.stream().filter(which).map(Like::user).toList();
+        }
+    }
+
+    private interface Failure {
+        void begin() throws Exception;
+    }
+
+    @BeforeEach
+    void start(@TempDir Path home) {
+        victim = new NodeProcess(home, "us", "us-1");
+        survivor = new NodeProcess(home, "us", "us-2");
+        far = new NodeProcess(home, "eu");
+        all = List.of(victim, survivor, far);
+        all.forEach(node -> node.with("--chaos=true").start(all));
+        all.forEach(NodeProcess::awaitReady);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        threads.shutdownNow();
+        for (NodeProcess node : all) {
+            node.kill();
+        }
+    }
+
+    @Test
+    @Timeout(400)
+    void noLikeAnsweredWithRegionIsLostAndTheSiblingServesWithinASecond() throws Exception {
+        Round killed = play("sigkill", Like::isOnTwoDisks, victim::kill);
+        rejoin();
+        assertNothingIsMissing(killed);
+
+        Round frozen = play("sigstop", Like::isOnTwoDisks, victim::freeze);
+        victim.with("--acks=node");
+        rejoin();
+        assertNothingIsMissing(frozen);
+
+        Round control = play("control", Like::isAcknowledged, () -> {
+            // A longer delay makes the loss certain on a slow machine too.
+            delayVictim(5_000);
+            long before = client.count(victim.url(), "control").orElseThrow();
+            await().atMost(PATIENCE)
+                    .until(() -> client.count(victim.url(), "control").orElseThrow() > before + 200);
+            victim.kill();
+        });
+        Set<String> lost = new HashSet<>(control.users(Like::isAcknowledged));
+        lost.removeAll(likers(survivor, control.post()));
+        System.out.printf("acks node: %d acknowledged likes are lost%n", lost.size());
+        assertThat(lost).as("likes that are lost with acks node").isNotEmpty();
+
+        assertQuickRecovery(killed);
+        assertQuickRecovery(frozen);
+    }
+
+    /** @param warm the victim fails after enough likes of this kind */
+    private Round play(String post, Predicate<Like> warm, Failure failure) throws Exception {
+        link(victim, far, "{\"state\":\"cut\"}");
+        link(survivor, far, "{\"state\":\"cut\"}");
+        delayVictim(40);
+        Queue<Like> likes = new ConcurrentLinkedQueue<>();
+        CountDownLatch over = new CountDownLatch(1);
+        List<Future<Void>> clients = new ArrayList<>();
+        for (int i = 0; i < 2 * CLIENTS_PER_NODE; i++) {
+            NodeProcess node = i % 2 == 0 ? victim : survivor;
+            String prefix = "u" + i + "-";
+            clients.add(threads.submit(() -> likeUntil(over, node, post, prefix, likes)));
+        }
+        await().atMost(PATIENCE).until(() -> likes.stream().filter(warm).count() >= WARM_UP_LIKES);
+
+        long failedAt = now();
+        failure.begin();
+        await().atMost(PATIENCE)
+                .until(() -> likes.stream().anyMatch(like -> like.begin() > failedAt + OBSERVED_MILLIS));
+        over.countDown();
+        victim.kill();
+        for (Future<Void> one : clients) {
+            one.get();
+        }
+        victim.loseDisk();
+        link(survivor, far, "{}");
+        return new Round(post, List.copyOf(likes), failedAt);
+    }
+
+    private Void likeUntil(CountDownLatch over, NodeProcess node, String post, String prefix, Queue<Like> likes)
+            throws InterruptedException {
+        for (int i = 0; !over.await(CLIENT_PAUSE_MILLIS, TimeUnit.MILLISECONDS) && node.isAlive(); i++) {
+            long begin = now();
+            LikeClient.Answer answer = client.tap(node.url(), post, prefix + i);
+            likes.add(new Like(node, prefix + i, begin, now(), answer));
+        }
+        return null;
+    }
+
+    private void rejoin() {
+        victim.join(all);
+        victim.awaitReady();
+    }
+
+    private void assertNothingIsMissing(Round round) {
+        for (NodeProcess node : all) {
+            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+                Set<String> likers = likers(node, round.post());
+                assertThat(round.users(like -> like.isOnTwoDisks() && !likers.contains(like.user())))
+                        .as("missing at %s after %s", node.name(), round.post())
+                        .isEmpty();
+                assertThat(client.count(node.url(), round.post())).hasValue((long) likers.size());
+            });
+        }
+    }
+
+    /** Judges the survivor's clients. How soon the victim's clients move is a setting of the load balancer. */
+    private void assertQuickRecovery(Round round) {
+        List<Like> after = round.likes().stream()
+                .filter(like -> like.node() == survivor && like.end() >= round.failedAt())
+                .toList();
+        long troubleMillis = after.stream()
+                .filter(like -> !like.isAcknowledged() || like.took() > SLOW_MILLIS)
+                .mapToLong(like -> like.end() - round.failedAt())
+                .max()
+                .orElse(0);
+        System.out.printf(
+                "%s: %d likes answered with region, none missing; then %d likes at the sibling, %d errors,"
+                        + " longest wait %d ms; errors and waits above %d ms ended after %d ms%n",
+                round.post(),
+                round.users(Like::isOnTwoDisks).size(),
+                after.size(),
+                after.stream().filter(like -> !like.isAcknowledged()).count(),
+                after.stream().mapToLong(Like::took).max().orElse(0),
+                SLOW_MILLIS,
+                troubleMillis);
+        assertThat(troubleMillis)
+                .as("end of errors and waits after %s", round.post())
+                .isLessThan(RECOVERY_MILLIS);
+    }
+
+    private Set<String> likers(NodeProcess node, String post) throws InterruptedException {
+        String url = node.url() + "/v1/posts/" + post + "/likers?limit=1000&user=checker";
+        Set<String> likers = new HashSet<>();
+        String cursor = null;
+        do {
+            JsonNode page = http.get(cursor == null ? url : url + "&cursor=" + Http.encode(cursor))
+                    .orElseThrow();
+            likers.addAll(page.path("likers").findValuesAsText("user"));
+            cursor = page.path("next_cursor").textValue();
+        } while (cursor != null);
+        return likers;
+    }
+
+    private void delayVictim(int millis) {
+        link(victim, survivor, "{\"direction\":\"out\",\"delay_ms\":" + millis + "}");
+    }
+
+    /** Repeats the call, because a node that is ready may not know all its peers yet. */
+    private void link(NodeProcess node, NodeProcess peer, String fault) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> http.call("PUT", node.adminUrl() + "/v1/admin/links/" + peer.name(), fault));
+    }
+
+    private static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}

@@ -52,7 +52,7 @@ class LongLinesTest {
         assertThat(toEu(PeerStatus::edgesOut)).as("likes in records").isBetween(2L * LIKES, 2L * LIKES + 2 * AT_ONCE);
         assertThat(withTwo).as("bytes, with reports").isLessThan(withOne * 3 / 2);
         assertThat(us.view().peers())
-                .as("each node is the gateway of some shards")
+                .as("each node is the bridgehead of some shards")
                 .filteredOn(peer -> peer.replica().startsWith("eu/eu-2"))
                 .singleElement()
                 .satisfies(peer -> assertThat(peer.edgesOut()).isBetween(1L, LIKES - 1L));
@@ -88,7 +88,7 @@ class LongLinesTest {
                 .sum();
     }
 
-    /** The timeouts are so long that only a gateway can bring a record to its sibling. */
+    /** The timeouts are so long that only a bridgehead can bring a record to its sibling. */
     private Node start(String region, int number) {
         String name = region + "-" + number;
         NodeConfig config = new TestCluster(dir.resolve(name))

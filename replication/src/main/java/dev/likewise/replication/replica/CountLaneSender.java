@@ -124,7 +124,7 @@ final class CountLaneSender {
         if (backlog == null) {
             return;
         }
-        // A peer behind a gateway is sent no records. It is behind as long as its gateway is.
+        // A peer behind a bridgehead is sent no records. It is behind as long as its bridgehead is.
         PeerState receiver = peer.via == null || backlog.holdsRecords() ? peer : peer.via;
         if (peer.isUp() && (receiver.own().sent() >= end.seq() || peer.view().takesNothing())) {
             backlog.clear(end.seq());

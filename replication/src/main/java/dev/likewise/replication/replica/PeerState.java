@@ -24,7 +24,7 @@ final class PeerState {
     /** The logs of other regions that this shard passes on to the peer, by origin. */
     private final Map<ReplicaId, Outbox> passed = new TreeMap<>();
 
-    /** The gateway that passes the own records on to this peer; {@code null} if the peer gets them directly. */
+    /** The bridgehead that passes the own records on to this peer; {@code null} if the peer gets them directly. */
     PeerState via;
 
     /** Own columns to send ahead of the records; {@code null} before the first link and after the peer is retired. */

@@ -35,7 +35,7 @@ final class Peers {
     private final CountLaneSender lane;
     private final Relay relay;
     private final Rules rules;
-    private final Gateways gateways;
+    private final Bridgeheads bridgeheads;
     private final NavigableMap<ReplicaId, PeerState> peers = new TreeMap<>();
 
     /** For each origin in another region, the number of the last record that came here over a long line. */
@@ -52,7 +52,7 @@ final class Peers {
         this.settings = settings;
         this.store = store;
         this.rules = rules;
-        this.gateways = new Gateways(shard, rules);
+        this.bridgeheads = new Bridgeheads(shard, rules);
         this.lane = new CountLaneSender(self, settings, store);
         this.relay = new Relay(self, settings.relayGraceMillis());
     }
@@ -61,7 +61,7 @@ final class Peers {
         return peers.computeIfAbsent(peer, id -> {
             PeerState added = new PeerState(id, self);
             if (!added.sibling) {
-                gateways.add(added);
+                bridgeheads.add(added);
             }
             return added;
         });
@@ -137,7 +137,7 @@ final class Peers {
     /** A peer is retired: nothing more is sent to it. */
     void forget(ReplicaId id) {
         down(id);
-        gateways.remove(id);
+        bridgeheads.remove(id);
         if (peers.containsKey(id)) {
             peers.get(id).lane = null;
         }
@@ -226,13 +226,13 @@ final class Peers {
         for (PeerState peer : peers.values()) {
             watch(step, peer.own(), end.seq());
         }
-        gateways.choose();
+        bridgeheads.choose();
         for (PeerState peer : peers.values()) {
             if (peer.via == null) {
                 sendOwn(step, peer, fresh, end);
             }
         }
-        // The count lane of a peer behind a gateway depends on what the gateway was just sent.
+        // The count lane of a peer behind a bridgehead depends on what the bridgehead was just sent.
         for (PeerState peer : peers.values()) {
             if (peer.via != null) {
                 sendOwn(step, peer, fresh, end);
@@ -296,7 +296,7 @@ final class Peers {
             }
             List<StoredRecord> batch = nextBatch(outbox, fresh);
             if (batch.isEmpty()) {
-                // Only the origin says so. It may still have records that a gateway has trimmed.
+                // Only the origin says so. It may still have records that a bridgehead has trimmed.
                 if (outbox.origin.equals(self) && peer.maySayTrimmed(settings.resendMillis(), step.now.ticks())) {
                     sayTrimmed(step, peer.peer, self, outbox.sent());
                 }

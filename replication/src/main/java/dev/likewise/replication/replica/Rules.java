@@ -84,11 +84,11 @@ class Rules {
         return !retired;
     }
 
-    // Gateways
+    // Bridgeheads
 
-    /** Whether the origin sends no records to a node, because the node's gateway reports that it passes them on. */
-    boolean leavesToGateway(boolean gatewayPassesOn) {
-        return gatewayPassesOn;
+    /** Whether the origin sends no records to a node, because the node's bridgehead reports that it passes them on. */
+    boolean leavesToBridgehead(boolean bridgeheadPassesOn) {
+        return bridgeheadPassesOn;
     }
 
     /** Whether new records go on to the siblings. */
@@ -96,7 +96,7 @@ class Rules {
         return fromAnotherRegion;
     }
 
-    /** Whether a node is neither a gateway nor left to one, so that it gets the records directly. */
+    /** Whether a node is neither a bridgehead nor left to one, so that it gets the records directly. */
     boolean bypasses(boolean stuck) {
         return stuck;
     }

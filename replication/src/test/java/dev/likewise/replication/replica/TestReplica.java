@@ -32,7 +32,7 @@ final class TestReplica {
     /** What it says of itself in reports. */
     boolean hasMetAll = true;
 
-    /** Whether its reports name no siblings, as those of a version without gateways. */
+    /** Whether its reports name no siblings, as those of a version without bridgeheads. */
     boolean isOldVersion;
 
     /** How many registers it has read of its store so far. */

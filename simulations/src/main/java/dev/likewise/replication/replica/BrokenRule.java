@@ -45,9 +45,9 @@ public enum BrokenRule {
         }
     }),
     /** The origin pushes to every node of another region. */
-    GATEWAY_UNUSED(new Rules() {
+    BRIDGEHEAD_UNUSED(new Rules() {
         @Override
-        boolean leavesToGateway(boolean gatewayPassesOn) {
+        boolean leavesToBridgehead(boolean bridgeheadPassesOn) {
             return false;
         }
     }),
@@ -57,7 +57,7 @@ public enum BrokenRule {
             return false;
         }
     }),
-    STUCK_GATEWAY_KEPT(new Rules() {
+    STUCK_BRIDGEHEAD_KEPT(new Rules() {
         @Override
         boolean bypasses(boolean stuck) {
             return false;

@@ -63,11 +63,11 @@ final class Scenarios {
                     Scenarios::largePost));
 
     /** Scenarios about the way of records from one region to another. */
-    private static final List<Scenario> GATEWAYS = List.of(new Scenario(
-            "gateway-is-paused",
-            "a record crosses once to a region of two nodes; the gateway is paused, and its sibling takes over",
+    private static final List<Scenario> BRIDGEHEADS = List.of(new Scenario(
+            "bridgehead-is-paused",
+            "a record crosses once to a region of two nodes; the bridgehead is paused, and its sibling takes over",
             Plan.calm(3).with(Plan.Regions.of(2)),
-            Scenarios::gatewayPaused));
+            Scenarios::bridgeheadPaused));
 
     /** Scenarios about purged tombstones, and about likes that must not come back afterwards. */
     private static final List<Scenario> PURGES = List.of(
@@ -129,7 +129,7 @@ final class Scenarios {
 
     /** All scenarios, in the order of the command line's list. */
     static final List<Scenario> ALL = Stream.of(
-                    SNAPSHOTS, GATEWAYS, crashes().toList(), PURGES, FORKS, RegionScenarios.ALL)
+                    SNAPSHOTS, BRIDGEHEADS, crashes().toList(), PURGES, FORKS, RegionScenarios.ALL)
             .flatMap(List::stream)
             .toList();
 
@@ -174,20 +174,21 @@ final class Scenarios {
         cluster.converge();
     }
 
-    /** Node 1 is the origin. Node 0 is the gateway of node 2. */
-    private static void gatewayPaused(Cluster cluster) {
+    /** Node 1 is the origin. Node 0 is the bridgehead of node 2. */
+    private static void bridgeheadPaused(Cluster cluster) {
         List<ReplicaId> receivers = new ArrayList<>();
         cluster.world.laws.observe((node, outcome) -> outcome.sends().stream()
                 .filter(send -> node.index == 1 && send.message() instanceof Message.Records)
                 .forEach(send -> receivers.add(send.to())));
         long graceMillis = cluster.world.plan.replicas().relayGraceMillis();
         cluster.like(1, "ann");
-        cluster.await("a gateway passes records on at once", graceMillis / 2, () -> cluster.count(2) == 1);
+        cluster.await("a bridgehead passes records on at once", graceMillis / 2, () -> cluster.count(2) == 1);
         cluster.require("a record crosses to a region once", receivers.equals(List.of(cluster.world.node(0).id)));
         cluster.run(graceMillis);
         cluster.world.node(0).process().pause(2_000_000);
         cluster.like(1, "bob");
-        cluster.await("a stuck gateway is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
+        cluster.await(
+                "a stuck bridgehead is replaced before its link ends", 2 * graceMillis, () -> cluster.count(2) == 2);
         cluster.converge();
         cluster.requireCounts(2);
     }

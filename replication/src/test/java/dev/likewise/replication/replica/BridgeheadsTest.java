@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The origin is in ap. The region eu has several nodes, and its first node is the gateway of the only shard. */
-class GatewaysTest {
+/** The origin is in ap. The region eu has several nodes, and its first node is the bridgehead of the only shard. */
+class BridgeheadsTest {
     private static final ReplicaId AP = ReplicaId.parse("ap/n1/1");
     private static final ReplicaId AP2 = ReplicaId.parse("ap/n2/1");
     private static final ReplicaId EU1 = ReplicaId.parse("eu/n1/1");
@@ -59,7 +59,7 @@ class GatewaysTest {
     }
 
     @Test
-    void originLearnsFromTheNextReportWhatANodeBehindTheGatewayHas() {
+    void originLearnsFromTheNextReportWhatANodeBehindTheBridgeheadHas() {
         start(AP, EU1, EU2);
         like();
         assertThat(cluster.get(AP).view().unsentRecords()).isZero();
@@ -69,7 +69,7 @@ class GatewaysTest {
     }
 
     @Test
-    void anotherNodeIsTheGatewayAsSoonAsTheLinkIsDown() {
+    void anotherNodeIsTheBridgeheadAsSoonAsTheLinkIsDown() {
         start(AP, EU1, EU2);
         cluster.cut(AP, EU1);
         like();
@@ -77,7 +77,7 @@ class GatewaysTest {
     }
 
     @Test
-    void stuckGatewayIsReplacedUntilItWorksAgain() {
+    void stuckBridgeheadIsReplacedUntilItWorksAgain() {
         start(AP, EU1, EU2);
         cluster.freeze(EU1);
         like();
@@ -94,7 +94,7 @@ class GatewaysTest {
     }
 
     @Test
-    void originSendsWhatTheGatewayAcknowledgedButNeverPassedOn() {
+    void originSendsWhatTheBridgeheadAcknowledgedButNeverPassedOn() {
         start(AP, EU1, EU2);
         tap();
         cluster.deliverSome(1);
@@ -105,7 +105,7 @@ class GatewaysTest {
     }
 
     @Test
-    void nodeWithABacklogIsNoGatewayAndGetsTheBacklogFromItsSibling() {
+    void nodeWithABacklogIsNoBridgeheadAndGetsTheBacklogFromItsSibling() {
         start(AP, EU1, EU2);
         cluster.cut(AP, EU1);
         tap();
@@ -116,7 +116,7 @@ class GatewaysTest {
     }
 
     @Test
-    void pendingNodeIsNoGateway() {
+    void pendingNodeIsNoBridgehead() {
         start(AP, EU1, EU2);
         cluster.step(EU1, new Input.Received(AP, new Message.Trimmed(AP, 9)));
         cluster.pass(1);
@@ -148,7 +148,7 @@ class GatewaysTest {
     }
 
     @Test
-    void gatewayKeepsToTheWindowAndSendsAgain() {
+    void bridgeheadKeepsToTheWindowAndSendsAgain() {
         cluster.add(new TestReplica(EU1, NARROW, new Rules()));
         start(AP, EU2);
         cluster.freeze(EU2);
@@ -180,7 +180,7 @@ class GatewaysTest {
         like();
         cluster.cut(AP, EU1);
         like();
-        // After a restart the gateway does not know which records it should pass on.
+        // After a restart the bridgehead does not know which records it should pass on.
         cluster.restart(EU1, cluster.get(EU1)::restart);
         cluster.link(EU1, EU2);
         pass(2);
@@ -228,7 +228,7 @@ class GatewaysTest {
     }
 
     @Test
-    void nodesBehindAGatewayDoNotHoldUpTrimmingAndPurging() {
+    void nodesBehindABridgeheadDoNotHoldUpTrimmingAndPurging() {
         RetentionSettings forPeersOnly = new RetentionSettings(1 << 20, 3_600_000, 0, 0, 1);
         all = new ForgetfulCluster(forPeersOnly, SnapshotSettings.STANDARD, 0);
         cluster = all.cluster;

@@ -8,20 +8,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Chooses one node of each other region, the gateway, that gets the own records and passes them on to its siblings. So
+ * Chooses one node of each other region, the bridgehead, that gets the own records and passes them on to its siblings. So
  * a record crosses each long line once. See ADR 0021.
  *
  * <p>Each origin chooses alone, and tells nobody. A wrong choice costs only bytes or time: a node that is stuck gets the
  * records directly.
  */
-final class Gateways {
+final class Bridgeheads {
     private final int shard;
     private final Rules rules;
 
     /** The peers in each other region, by id. Peers without a link stay, so that the others keep their shards. */
     private final Map<String, List<PeerState>> regions = new TreeMap<>();
 
-    Gateways(int shard, Rules rules) {
+    Bridgeheads(int shard, Rules rules) {
         this.shard = shard;
         this.rules = rules;
     }
@@ -41,24 +41,24 @@ final class Gateways {
     /** Sets {@link PeerState#via} of all peers in other regions. */
     void choose() {
         for (List<PeerState> nodes : regions.values()) {
-            PeerState gateway = gateway(nodes);
+            PeerState bridgehead = bridgehead(nodes);
             for (PeerState node : nodes) {
-                boolean served = gateway != null
-                        && gateway != node
-                        && rules.leavesToGateway(gateway.view().passesTo().contains(node.peer))
+                boolean served = bridgehead != null
+                        && bridgehead != node
+                        && rules.leavesToBridgehead(bridgehead.view().passesTo().contains(node.peer))
                         && isWorking(node);
-                node.via = served ? gateway : null;
+                node.via = served ? bridgehead : null;
             }
         }
     }
 
     /**
      * The first node that keeps up; each shard begins to look at another node. If no node keeps up, the node that has
-     * most: its siblings would wait while a gateway receives what they already have.
+     * most: its siblings would wait while a bridgehead receives what they already have.
      *
-     * @return {@code null} if no node can be the gateway
+     * @return {@code null} if no node can be the bridgehead
      */
-    private PeerState gateway(List<PeerState> nodes) {
+    private PeerState bridgehead(List<PeerState> nodes) {
         PeerState farthest = null;
         for (int i = 0; i < nodes.size(); i++) {
             PeerState node = nodes.get((shard + i) % nodes.size());

@@ -30,7 +30,9 @@ public interface NodeView {
     /** Problems that an operator must solve although the node is ready. Each sentence says what to do. */
     List<String> warnings();
 
-    /** Whether the node is new and still fetches the cluster's data, or has started and lacks what its siblings have. */
+    /**
+     * Whether the node is new and still fetches the cluster's data, or has started and lacks what its siblings have.
+     */
     boolean isJoining();
 
     /** The largest age of a late tap, in milliseconds. */

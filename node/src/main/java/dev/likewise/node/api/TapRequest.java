@@ -84,8 +84,8 @@ public record TapRequest(
     }
 
     /**
-     * The outcome of this tap, after a replica took it. It describes the change as the user sees it. If the user's last tap has
-     * not arrived here yet, the session gives the earlier state.
+     * The outcome of this tap, after a replica took it. It describes the change as the user sees it. If the user's last
+     * tap has not arrived here yet, the session gives the earlier state.
      *
      * @param result not a refusal
      * @param columns the columns of the post after the tap

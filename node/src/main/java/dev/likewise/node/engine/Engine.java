@@ -442,7 +442,8 @@ public final class Engine implements Taps {
     }
 
     /**
-     * Works on the store beside the writers, and then syncs. So all that the work has read or written is durable. Blocks.
+     * Works on the store beside the writers, and then syncs. So all that the work has read or written is durable.
+     * Blocks.
      *
      * @throws StoreException if the store fails
      */

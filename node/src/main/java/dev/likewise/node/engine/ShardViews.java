@@ -130,8 +130,8 @@ final class ShardViews {
     }
 
     /**
-     * Whether a node's region goes on without the node, and all known records of the node are here. Such a node does not
-     * make its region behind: this node has all that the region itself has.
+     * Whether a node's region goes on without the node, and all known records of the node are here. Such a node does
+     * not make its region behind: this node has all that the region itself has.
      *
      * @param witness the node that speaks for the region: this node, or the node with the newest data here
      */

@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 /**
  * Copies all receipts over the link to one sibling, in both directions, one page at a time.
  *
- * <p>Receipts normally travel in records. But a snapshot skips records, a node that knows no sibling leaves receipts out,
- * and older versions ignore them. So a node fetches the receipts of each sibling once, and again after each snapshot.
+ * <p>Receipts normally travel in records. But a snapshot skips records, a node that knows no sibling leaves receipts
+ * out, and older versions ignore them. So a node fetches the receipts of each sibling once, and again after each
+ * snapshot.
  */
 public final class ReceiptExchange {
     /** A page that has not come, or that the disk did not take, is asked for again after this time. */
@@ -170,7 +171,9 @@ public final class ReceiptExchange {
         return views.get().stream().map(ShardView::applied).toList();
     }
 
-    /** Compares the logs of this region in all shards, except the logs of this node and of the holder of {@code has}. */
+    /**
+     * Compares the logs of this region in all shards, except the logs of this node and of the holder of {@code has}.
+     */
     private boolean coversRegion(List<VersionVector> has, List<VersionVector> needed, ReplicaId holder) {
         for (int shard = 0; shard < needed.size(); shard++) {
             for (ReplicaId origin : needed.get(shard).asMap().keySet()) {

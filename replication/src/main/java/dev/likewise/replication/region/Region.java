@@ -177,7 +177,8 @@ public final class Region {
     }
 
     /**
-     * Begins to wait until this node has what its siblings have, see {@link Arrival}. The host does not serve meanwhile.
+     * Begins to wait until this node has what its siblings have, see {@link Arrival}. The host does not serve
+     * meanwhile.
      *
      * @param whenOver called once, with the siblings for which the node has waited in vain
      */

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Chooses one node of each other region, the bridgehead, that gets the own records and passes them on to its siblings. So
- * a record crosses each long line once. See ADR 0021.
+ * Chooses one node of each other region, the bridgehead, that gets the own records and passes them on to its siblings.
+ * So a record crosses each long line once. See ADR 0021.
  *
- * <p>Each origin chooses alone, and tells nobody. A wrong choice costs only bytes or time: a node that is stuck gets the
- * records directly.
+ * <p>Each origin chooses alone, and tells nobody. A wrong choice costs only bytes or time: a node that is stuck gets
+ * the records directly.
  */
 final class Bridgeheads {
     private final int shard;

@@ -3,9 +3,9 @@ package dev.likewise.replication.replica;
 import dev.likewise.crdt.HybridTimestamp;
 
 /**
- * Bounds the stamp of a forwarded tap. A home that does not answer in time may still take the tap, but only with a stamp
- * up to the end of that time. The next node stamps the tap after that time. So the first copy can never undo what the
- * user does after the answer, however late that copy appears.
+ * Bounds the stamp of a forwarded tap. A home that does not answer in time may still take the tap, but only with a
+ * stamp up to the end of that time. The next node stamps the tap after that time. So the first copy can never undo what
+ * the user does after the answer, however late that copy appears.
  *
  * @param after the stamp is later than this: the {@code until} of the homes that did not answer
  * @param until the stamp is at most this, or the tap is not taken

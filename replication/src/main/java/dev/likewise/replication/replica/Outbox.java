@@ -6,7 +6,8 @@ import java.util.ArrayDeque;
 
 /**
  * One origin's log on its way to one peer, during one link: what the peer should get, what was sent, and what the peer
- * has acknowledged. The outbox holds no records: the log is the queue. The window bounds memory for a slow or dead peer.
+ * has acknowledged. The outbox holds no records: the log is the queue. The window bounds memory for a slow or dead
+ * peer.
  *
  * <p>Source: the progress of a follower in Ongaro, "Consensus: bridging theory and practice", 2014, section 10.2.1, and
  * etcd-io/raft's {@code tracker} package.

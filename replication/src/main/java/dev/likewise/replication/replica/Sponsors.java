@@ -35,8 +35,8 @@ final class Sponsors {
     }
 
     /**
-     * The sponsor of a newcomer. The first link may lead to another region. The newcomer then waits for the links to its
-     * siblings, at most for the grace time.
+     * The sponsor of a newcomer. The first link may lead to another region. The newcomer then waits for the links to
+     * its siblings, at most for the grace time.
      *
      * @return empty while the newcomer waits
      */

@@ -273,7 +273,9 @@ public final class TapService {
         }
     }
 
-    /** The receipt of a tap that a replica took; empty if the tap has no idempotency key. Runs on the writer's thread. */
+    /**
+     * The receipt of a tap that a replica took; empty if the tap has no idempotency key. Runs on the writer's thread.
+     */
     Optional<Receipt> receiptFor(TapRequest tap, TapResult result) {
         if (tap.receiptKey().isEmpty()) {
             return Optional.empty();

@@ -18,15 +18,20 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.expect.ExpectedText;
+import dev.likewise.replication.proto.Forward;
+import dev.likewise.replication.proto.ForwardAnswer;
 import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Hello;
 import dev.likewise.replication.proto.Refusal;
 import dev.likewise.replication.proto.Report;
 import dev.likewise.replication.proto.ShardReport;
+import dev.likewise.replication.proto.Standing;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.store.ForkTips;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.TapOutcome;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -234,6 +239,61 @@ class GoldenWireTest {
         frames.put(
                 "digest", Frames.of(6, new Message.Digest(applied, List.of(ByteString.copyFromUtf8("a strong hash")))));
         frames.put("digest rows", Frames.of(6, new Message.DigestRows(63, true, true, chunk())));
+        addFramesOfSiblings(frames, applied);
         return frames;
+    }
+
+    private static void addFramesOfSiblings(Map<String, Frame> frames, VersionVector applied) {
+        Register like = register(0, true, Credits.of(A, 1));
+        TapOutcome outcome = new TapOutcome(TapOutcome.Kind.UNCHANGED, true, like.stamp(), 7);
+        Receipt receipt = new Receipt("user", new Receipt.ReceiptKey(1, 2), 3, outcome);
+        RecordBuilder keyed = new RecordBuilder(A);
+        keyed.tap(KEY, like, false);
+        keyed.receipt(receipt);
+        frames.put(
+                "a record with a receipt",
+                Frames.of(4, Message.Records.of(List.of(keyed.seal(1, 0, time(0), Map.of())))));
+
+        Standing.Builder standing =
+                Standing.newBuilder().setNumber(2).setServing(true).setYouLag(true);
+        frames.put("standing", Frame.newBuilder().setStanding(standing).build());
+
+        Forward.Builder forward = Forward.newBuilder()
+                .setId(5)
+                .setUser("user")
+                .setSentMicros(MICROS)
+                .setAfter(time(0).packed())
+                .setUntil(time(9).packed());
+        forward.getTapBuilder()
+                .setPost("post")
+                .setLike(true)
+                .setAgeMicros(4)
+                .setKeyHigh(1)
+                .setKeyLow(2)
+                .setKeyName("id");
+        frames.put("forwarded tap", Frame.newBuilder().setForward(forward).build());
+        forward.getReadBuilder().setMethod("GET").setTarget("/v1/me/likes?").addScopes("likers:read");
+        frames.put("forwarded read", Frame.newBuilder().setForward(forward).build());
+
+        ForwardAnswer.Builder answer = ForwardAnswer.newBuilder().setId(5);
+        answer.getTapBuilder()
+                .setOutcome(ReceiptEntries.entry(outcome))
+                .setInRegion(true)
+                .setReplayed(true)
+                .setCurrent(false);
+        frames.put(
+                "answer to a forwarded tap",
+                Frame.newBuilder().setForwardAnswer(answer).build());
+
+        Frame.Builder frame = Frame.newBuilder();
+        frame.getReceiptsPullBuilder().setId(2).setFrom(ByteString.copyFromUtf8("here"));
+        frames.put("receipts pull", frame.build());
+        frame.getReceiptsPageBuilder()
+                .setId(2)
+                .addReceipts(ReceiptEntries.entry(receipt))
+                .setDay(20_000)
+                .setNext(ByteString.copyFromUtf8("there"))
+                .addApplied(Frames.of(0, new Message.Ack(applied)).getAck());
+        frames.put("receipts page", frame.build());
     }
 }

@@ -60,6 +60,11 @@ public final class Node implements AutoCloseable {
             // The next instance listens on the same ports, also where the system chose them.
             this.config = config.with("http", Addresses.advertised(first.httpAddress()))
                     .with("admin", Addresses.advertised(first.adminAddress()))
+                    .with(
+                            "redis",
+                            first.redisAddress().stream()
+                                    .map(Addresses::advertised)
+                                    .toArray(String[]::new))
                     .with("gossip", Addresses.advertised(first.gossipAddress()));
             this.instance = first;
         } finally {
@@ -143,6 +148,11 @@ public final class Node implements AutoCloseable {
     /** The admin port. */
     public InetSocketAddress adminAddress() {
         return instance.adminAddress();
+    }
+
+    /** The port of the Redis protocol; empty if it is off. */
+    public Optional<InetSocketAddress> redisAddress() {
+        return instance.redisAddress();
     }
 
     /** The port for other nodes. */

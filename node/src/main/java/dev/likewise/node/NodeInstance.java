@@ -37,6 +37,7 @@ import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.node.peer.PeerSettings;
 import dev.likewise.node.peer.ShardInbox;
 import dev.likewise.node.peer.SiblingLinks;
+import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
@@ -99,6 +100,7 @@ final class NodeInstance implements AutoCloseable {
     private volatile boolean seeksFormerLives;
     private volatile boolean serving = true;
     private volatile NodeHttp http;
+    private volatile Optional<RedisServer> redis = Optional.empty();
     private InetSocketAddress gossipAddress;
 
     private NodeInstance(
@@ -259,6 +261,10 @@ final class NodeInstance implements AutoCloseable {
         boolean joins = joining;
         engine.start();
         http = NodeHttp.start(HttpSettings.of(config), backend, regions.map(each -> (Neighbours) each));
+        Optional<InetSocketAddress> redisPort = config.settings().node().redis();
+        if (redisPort.isPresent()) {
+            redis = Optional.of(new RedisServer(redisPort.get(), backend.taps(), backend.reads(), http));
+        }
         if (joining) {
             LOG.info(
                     home.files().beginning() == Beginning.FOUNDING
@@ -286,6 +292,7 @@ final class NodeInstance implements AutoCloseable {
                 Addresses.advertised(httpAddress()),
                 Addresses.advertised(adminAddress()),
                 Addresses.advertised(gossipAddress));
+        redisAddress().ifPresent(address -> LOG.info("the Redis protocol is on {}", Addresses.advertised(address)));
         if (config.settings().access().insecure()) {
             LOG.warn("insecure: every client that reaches this node's addresses can do everything");
         }
@@ -375,6 +382,10 @@ final class NodeInstance implements AutoCloseable {
         return http.adminAddress();
     }
 
+    Optional<InetSocketAddress> redisAddress() {
+        return redis.map(RedisServer::address);
+    }
+
     InetSocketAddress gossipAddress() {
         return gossipAddress;
     }
@@ -419,6 +430,9 @@ final class NodeInstance implements AutoCloseable {
             // The node has said that it is not ready. Homes, balancers and clients now move to the siblings.
             http.giveNotice(noticeMillis);
         }
+        if (redis.isPresent()) {
+            redis.get().drain(config.settings().serving().drainMillis());
+        }
         if (!engine.drain(config.settings().serving().drainMillis())) {
             LOG.warn("Some taps are left without an answer");
         }
@@ -445,6 +459,7 @@ final class NodeInstance implements AutoCloseable {
         auditor.close();
         links.stop(LINKS_STOP_MILLIS);
         receipts.close();
+        redis.ifPresent(RedisServer::close);
         if (http != null) {
             http.close();
         }

@@ -49,7 +49,7 @@ public final class DemoCommand extends BaseCommand {
                 LocalCluster cluster = new LocalCluster(null)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
-            cluster.start(REGIONS, 1, "127.0.0.1", false, new Ports(0), shell.time());
+            cluster.start(REGIONS, 1, "127.0.0.1", false, Ports.of(0, REGIONS.size()), shell.time());
             try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start)) {
                 DemoVerdict verdict = play.play();
                 if (output.isJson()) {

@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  likewise dev",
             "  likewise dev --nodes 2",
+            "  likewise dev --redis 6380",
             "  likewise dev --regions us,eu --port 0 --quiet-start",
             "  likewise dev --wan --data ./dev-data"
         })
@@ -90,6 +91,12 @@ public final class DevCommand extends BaseCommand {
     int port;
 
     @Option(
+            names = "--redis",
+            paramLabel = "PORT",
+            description = "Node k also speaks the Redis protocol, on PORT+k; 0 for free ports.")
+    Integer redis;
+
+    @Option(
             names = "--bind",
             paramLabel = "HOST",
             defaultValue = "127.0.0.1",
@@ -119,7 +126,7 @@ public final class DevCommand extends BaseCommand {
                 LocalCluster cluster = new LocalCluster(data)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
-            Ports ports = Ports.of(port, regions.size() * nodesPerRegion);
+            Ports ports = Ports.of(port, regions.size() * nodesPerRegion).withRedis(redis);
             cluster.start(regions, nodesPerRegion, bind, insecure, ports, shell.time());
             if (wideArea) {
                 addWideAreaDelays(cluster.nodes());
@@ -152,6 +159,12 @@ public final class DevCommand extends BaseCommand {
         nodes.forEach(node -> table.row(node.region(), node.name(), node.http(), node.admin(), node.gossip()));
         output.table(table);
         output.line("");
+        if (redis != null) {
+            Table ports = new Table("NODE", "REDIS");
+            nodes.forEach(node -> ports.row(node.name(), node.redis().orElseThrow()));
+            output.table(ports);
+            output.line("");
+        }
         linesToCopy(nodes).forEach(output::line);
         output.line("ready");
     }
@@ -191,6 +204,7 @@ public final class DevCommand extends BaseCommand {
         json.put("http", node.http());
         json.put("admin", node.admin());
         json.put("gossip", node.gossip());
+        node.redis().ifPresent(address -> json.put("redis", address));
         return json;
     }
 

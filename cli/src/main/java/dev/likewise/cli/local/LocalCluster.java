@@ -72,6 +72,9 @@ final class LocalCluster implements AutoCloseable {
             if (e.getCause() instanceof StartException why && why.isAddressInUse()) {
                 // Replace the node's advice: here all addresses follow from --port.
                 String what = e.getMessage().replaceFirst(" \\(expected: .*", "");
+                if (what.startsWith("redis:")) {
+                    throw Failure.usage(what + ": choose another --redis, or 0 for free ports", e);
+                }
                 throw Failure.usage(
                         what + ": is another dev or node running? Choose another --port (HTTP has PORT and up, admin"
                                 + " PORT-1000, gossip PORT+1000), or 0 for free ones",
@@ -108,7 +111,7 @@ final class LocalCluster implements AutoCloseable {
                     .with("gossip", "127.0.0.1:" + ports.gossip(k))
                     .with("backup-dir", directory().resolve(data + ".backups").toString())
                     .with("peer", peers);
-            return small(config);
+            return small(ports.redisBase() == null ? config : config.with("redis", bind + ":" + ports.redis(k)));
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
@@ -189,13 +192,19 @@ final class LocalCluster implements AutoCloseable {
      * @param http its URL for clients
      * @param admin its URL for operators
      */
-    record LocalNode(String region, String name, Node node, String http, String admin, String gossip) {}
+    record LocalNode(String region, String name, Node node, String http, String admin, String gossip) {
+        Optional<String> redis() {
+            return node.redisAddress().map(NodeCommand::text);
+        }
+    }
 
     /**
      * The ports of the nodes. Node k has HTTP {@code base + k}, admin {@code base − 1000 + k} and gossip {@code base +
      * 1000 + k}. A base of 0 means free ports.
+     *
+     * @param redisBase the same for the Redis protocol; {@code null} if that is off
      */
-    record Ports(int base) {
+    record Ports(int base, Integer redisBase) {
         private static final int APART = 1000;
         private static final int PORT_MAX = 65_535;
 
@@ -207,7 +216,15 @@ final class LocalCluster implements AutoCloseable {
                 throw Failure.usage(
                         "--port: " + base + " (expected: " + least + " to " + most + ", or 0 for free ports)");
             }
-            return new Ports(base);
+            return new Ports(base, null);
+        }
+
+        Ports withRedis(Integer first) {
+            return new Ports(base, first);
+        }
+
+        int redis(int node) {
+            return redisBase == 0 ? 0 : redisBase + node;
         }
 
         int http(int node) {

@@ -73,5 +73,29 @@ public interface Reads {
 
         /** The count of any subject may have changed. */
         void changedAll();
+
+        /** A watch that tells this one, and then another one. */
+        default CountWatch and(CountWatch second) {
+            CountWatch first = this;
+            return new CountWatch() {
+                @Override
+                public void changed(Subject subject) {
+                    first.changed(subject);
+                    second.changed(subject);
+                }
+
+                @Override
+                public void changed(RegisterKey key, boolean present) {
+                    first.changed(key, present);
+                    second.changed(key, present);
+                }
+
+                @Override
+                public void changedAll() {
+                    first.changedAll();
+                    second.changedAll();
+                }
+            };
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -17,6 +18,19 @@ public interface Taps {
      * @return {@link Accepted#TAKEN} if the node will answer the tap; otherwise nothing happened and no answer comes
      */
     Accepted submit(PendingTap tap);
+
+    /**
+     * Gives taps to their writers, in order, up to the first one that is not taken. Does not keep the list.
+     *
+     * @return how many taps the node will answer
+     */
+    default int submit(List<? extends PendingTap> taps) {
+        int taken = 0;
+        while (taken < taps.size() && submit(taps.get(taken)) == Accepted.TAKEN) {
+            taken++;
+        }
+        return taken;
+    }
 
     /** Whether a mailbox is more than half full. Clients with many taps should come later then. */
     boolean isBusy();

@@ -198,6 +198,10 @@ public final class NodeConfig {
         loopback(settings.node().http(), "http", settings.access().isJwt(), "auth jwt");
         loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
         loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");
+        settings.node().redis().ifPresent(redis -> {
+            Stream.of("http", "admin", "gossip").forEach(other -> differ("redis", other));
+            loopback(redis, "redis", settings.access().isJwt() && has("tls-cert-file"), "auth jwt and tls-cert-file");
+        });
     }
 
     private boolean has(String name) {

@@ -103,6 +103,13 @@ public record Settings(
             InetSocketAddress admin,
 
             @Setting(
+                    name = "redis",
+                    expected = LISTEN,
+                    help = "The address for back ends that speak the Redis protocol; off without it. It uses the"
+                            + " tokens and the certificate of the public port, and needs both unless it is loopback.")
+            Optional<InetSocketAddress> redis,
+
+            @Setting(
                     name = "gossip",
                     value = "127.0.0.1:9080",
                     expected = LISTEN,

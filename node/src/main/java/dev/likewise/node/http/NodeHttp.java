@@ -231,7 +231,11 @@ public final class NodeHttp implements AutoCloseable {
         return routes;
     }
 
-    HttpServer publicPort() {
+    public LiveHub live() {
+        return live;
+    }
+
+    public HttpServer publicPort() {
         return publicPort;
     }
 

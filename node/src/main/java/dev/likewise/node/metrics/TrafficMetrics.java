@@ -31,6 +31,7 @@ final class TrafficMetrics {
         sheds(out);
         refused(out);
         live(out);
+        redis(out);
         caches(out);
         hotPosts(out);
         out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
@@ -81,6 +82,18 @@ final class TrafficMetrics {
                         "likewise_live_conflated_total",
                         "Changes of watched posts that a newer change replaced before the push.")
                 .is(live.conflations());
+    }
+
+    private void redis(MetricWriter out) {
+        HttpCounters.RedisCounters redis = counters.redis();
+        out.gauge("likewise_redis_connections", "Open connections of the Redis protocol.")
+                .is(redis.connections().sum());
+        out.gauge("likewise_redis_subscriptions", "Channels and patterns that Redis clients subscribe to.")
+                .is(redis.subscriptions().sum());
+        out.counter("likewise_redis_commands_total", "Commands of the Redis protocol.")
+                .is(redis.commands().sum());
+        out.counter("likewise_redis_dropped_total", "Redis connections closed for a limit or a protocol error.")
+                .is(redis.dropped().sum());
     }
 
     private void caches(MetricWriter out) {

@@ -134,7 +134,7 @@ public final class LikeReader {
         return found;
     }
 
-    Register register(RegisterKey key) {
+    public Register register(RegisterKey key) {
         return registers(List.of(key)).get(0).register();
     }
 
@@ -150,7 +150,7 @@ public final class LikeReader {
     }
 
     /** See {@link Reads#members}. */
-    List<PresentMember> members(Subject subject, String after, int max) {
+    public List<PresentMember> members(Subject subject, String after, int max) {
         return disk().members(subject, after, max);
     }
 

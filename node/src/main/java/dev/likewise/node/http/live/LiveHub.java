@@ -129,11 +129,11 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return first;
     }
 
-    Services services() {
+    public Services services() {
         return services;
     }
 
-    LiveSettings settings() {
+    public LiveSettings settings() {
         return settings;
     }
 

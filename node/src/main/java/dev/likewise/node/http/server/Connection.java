@@ -102,7 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * sweep that it remembers.
      */
     long readAfter() {
-        return sweeper.sweeps[sweeper.oldest];
+        return sweeper.oldestSweep();
     }
 
     @Override
@@ -274,6 +274,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         Sweeper(EventExecutor loop, long everyMillis) {
             task = loop.scheduleWithFixedDelay(this::sweep, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        }
+
+        long oldestSweep() {
+            return sweeps[oldest];
         }
 
         private void sweep() {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param refused refused tokens
  * @param tokens hits and misses of the cache of checked tokens
  * @param samples hits and misses of the cache of first likers
+ * @param redis clients of the Redis protocol
  */
 public record HttpCounters(
         TapCounters taps,
@@ -23,7 +24,8 @@ public record HttpCounters(
         LiveCounters live,
         ReasonCounters<TokenFault> refused,
         CacheCounters tokens,
-        CacheCounters samples) {
+        CacheCounters samples,
+        RedisCounters redis) {
     /** All counters at 0. */
     public HttpCounters() {
         this(
@@ -32,8 +34,19 @@ public record HttpCounters(
                 new LiveCounters(),
                 new ReasonCounters<>(TokenFault.class),
                 new CacheCounters(),
-                new CacheCounters());
+                new CacheCounters(),
+                new RedisCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
+
+    /**
+     * Clients of the Redis protocol.
+     *
+     * @param connections open now
+     * @param subscriptions channels and patterns now
+     * @param dropped connections that were closed for a limit or a protocol error
+     */
+    public record RedisCounters(
+            LongAdder connections, LongAdder subscriptions, LongAdder commands, LongAdder dropped) {}
 
     /** An enum constant that is the value of a metric's label. */
     private interface Label {
@@ -187,7 +200,9 @@ public record HttpCounters(
             /** As a message of a WebSocket. */
             SOCKET,
             /** As a line of a batch. */
-            BATCH
+            BATCH,
+            /** As a member in a command of the Redis protocol. */
+            REDIS
         }
 
         /** The outcome of a tap. */

@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One listening port. It finds out which protocol a new connection speaks, and builds the pipeline for it:
@@ -106,7 +107,17 @@ public final class HttpServer implements AutoCloseable {
         this.tls = tls;
         // Every loop sweeps from the start, so that the wait of its very first request is known, too.
         loops.group.forEach(loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis())));
-        ChannelFuture bound = new ServerBootstrap()
+        ChannelFuture bound = listen(address, this::accept);
+        listening = bound.channel();
+        if (!bound.isSuccess()) {
+            close();
+            throw new IOException("cannot listen on " + address, bound.cause());
+        }
+    }
+
+    /** Opens a port on this server's event loops, for any protocol. Blocks until the result is known. */
+    public ChannelFuture listen(InetSocketAddress address, Consumer<SocketChannel> clients) {
+        return new ServerBootstrap()
                 .group(loops.group)
                 .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -117,16 +128,16 @@ public final class HttpServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        accept(channel);
+                        clients.accept(channel);
                     }
                 })
                 .bind(address)
                 .awaitUninterruptibly();
-        listening = bound.channel();
-        if (!bound.isSuccess()) {
-            close();
-            throw new IOException("cannot listen on " + address, bound.cause());
-        }
+    }
+
+    /** A {@link System#nanoTime} before the arrival of all bytes that a loop reads now. Call this on that loop. */
+    public long readAfter(EventExecutor loop) {
+        return sweepers.get(loop).oldestSweep();
     }
 
     private void accept(SocketChannel channel) {
@@ -180,7 +191,7 @@ public final class HttpServer implements AutoCloseable {
         return dispatcher;
     }
 
-    Limits limits() {
+    public Limits limits() {
         return dispatcher.limits();
     }
 
@@ -192,7 +203,7 @@ public final class HttpServer implements AutoCloseable {
         return draining;
     }
 
-    Timeouts timeouts() {
+    public Timeouts timeouts() {
         return timeouts;
     }
 

@@ -41,7 +41,7 @@ public final class Tls implements AutoCloseable {
     }
 
     /** The context for the next connection. */
-    SslContext context() {
+    public SslContext context() {
         return current.current().context();
     }
 

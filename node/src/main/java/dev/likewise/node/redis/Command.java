@@ -1,0 +1,221 @@
+package dev.likewise.node.redis;
+
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.TapRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One command of a client. Redis' words are bytes, so each character of a word here stands for one byte. */
+final class Command {
+    /** How many characters of a client's words an error repeats. */
+    private static final int QUOTED_MAX = 128;
+    /** About what a word needs in memory beside its bytes. */
+    private static final int WORD_OVERHEAD_BYTES = 48;
+
+    private static final Map<String, Verb> VERBS =
+            Stream.of(Verb.values()).collect(Collectors.toMap(Verb::name, verb -> verb));
+
+    /** Which part runs a command. */
+    enum Kind {
+        WRITE,
+        QUERY,
+        SUBSCRIPTION,
+        CONNECTION
+    }
+
+    /** All commands that a node runs. */
+    enum Verb {
+        SADD(Kind.WRITE, -3),
+        SREM(Kind.WRITE, -3),
+        SISMEMBER(Kind.QUERY, 3),
+        SMISMEMBER(Kind.QUERY, -3),
+        SCARD(Kind.QUERY, 2),
+        SRANDMEMBER(Kind.QUERY, -2),
+        SSCAN(Kind.QUERY, -3),
+        GET(Kind.QUERY, 2),
+        MGET(Kind.QUERY, -2),
+        SUBSCRIBE(Kind.SUBSCRIPTION, -2),
+        PSUBSCRIBE(Kind.SUBSCRIPTION, -2),
+        UNSUBSCRIBE(Kind.SUBSCRIPTION, -1),
+        PUNSUBSCRIBE(Kind.SUBSCRIPTION, -1),
+        MULTI(Kind.CONNECTION, 1),
+        EXEC(Kind.CONNECTION, 1),
+        DISCARD(Kind.CONNECTION, 1),
+        HELLO(Kind.CONNECTION, -1),
+        AUTH(Kind.CONNECTION, -2),
+        CLIENT(Kind.CONNECTION, -2),
+        COMMAND(Kind.CONNECTION, -1),
+        INFO(Kind.CONNECTION, -1),
+        PING(Kind.CONNECTION, -1),
+        ECHO(Kind.CONNECTION, 2),
+        SELECT(Kind.CONNECTION, 2),
+        QUIT(Kind.CONNECTION, -1),
+        RESET(Kind.CONNECTION, 1);
+
+        final Kind kind;
+        /** The number of words, with the verb. As in Redis, -3 means 3 or more. */
+        final int arity;
+
+        Verb(Kind kind, int arity) {
+            this.kind = kind;
+            this.arity = arity;
+        }
+
+        /** {@code null} for an unknown name. */
+        static Verb named(String name) {
+            return VERBS.get(name.toUpperCase(Locale.ROOT));
+        }
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final List<String> words;
+    private final Verb verb;
+    private final TapRequest.Age age;
+
+    /** @param words at least one */
+    Command(List<String> words, TapRequest.Age age) {
+        this.words = words;
+        this.verb = Verb.named(words.get(0));
+        this.age = age;
+    }
+
+    /** @throws RedisError if the verb is unknown, or the number of words is wrong */
+    Verb verb() {
+        if (verb == null) {
+            throw unknown();
+        }
+        if (verb.arity > 0 ? size() != verb.arity : size() < -verb.arity) {
+            throw RedisError.arguments(verb.label());
+        }
+        return verb;
+    }
+
+    boolean isWrite() {
+        return verb != null && verb.kind == Kind.WRITE;
+    }
+
+    /** When the command arrived. */
+    TapRequest.Age age() {
+        return age;
+    }
+
+    int size() {
+        return words.size();
+    }
+
+    int bytesInMemory() {
+        return words.stream()
+                .mapToInt(word -> word.length() + WORD_OVERHEAD_BYTES)
+                .sum();
+    }
+
+    String word(int index) {
+        return words.get(index);
+    }
+
+    List<String> wordsFrom(int index) {
+        return words.subList(index, size());
+    }
+
+    /** A word whose case does not matter, in lower case. */
+    String option(int index) {
+        return word(index).toLowerCase(Locale.ROOT);
+    }
+
+    long integer(int index) {
+        return integer(index, "ERR value is not an integer or out of range");
+    }
+
+    long integer(int index, String error) {
+        try {
+            return Long.parseLong(word(index));
+        } catch (NumberFormatException e) {
+            throw new RedisError(error);
+        }
+    }
+
+    Subject post(int index) {
+        return Subject.post(id("post", word(index)));
+    }
+
+    /** The registers that a command of the form {@code VERB post user...} names. */
+    List<RegisterKey> likes() {
+        Subject post = post(1);
+        List<RegisterKey> keys = new ArrayList<>(size() - 2);
+        for (int i = 2; i < size(); i++) {
+            keys.add(new RegisterKey(post, id("user", word(i))));
+        }
+        return keys;
+    }
+
+    /** Decodes strictly, because two different words must never become one id. */
+    static String id(String what, String word) {
+        try {
+            if (isAscii(word)) {
+                return Ids.check(what, word);
+            }
+            ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(word);
+            return Ids.check(
+                    what, StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
+        } catch (CharacterCodingException e) {
+            throw new RedisError("ERR " + what + ": is not UTF-8");
+        } catch (IllegalArgumentException e) {
+            throw new RedisError("ERR " + e.getMessage());
+        }
+    }
+
+    /** The opposite of {@link #id}. */
+    static String wordOf(String id) {
+        return isAscii(id) ? id : new String(Ids.utf8(id), StandardCharsets.ISO_8859_1);
+    }
+
+    private static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    RedisError unknownSubcommand() {
+        return new RedisError("ERR unknown subcommand " + quoted(1) + ". Try " + verb + " HELP.");
+    }
+
+    String quoted(int index) {
+        return "'" + word(index).substring(0, Math.min(word(index).length(), QUOTED_MAX)) + "'";
+    }
+
+    /** Says what to do in place of the commands that like counters in Redis often use. */
+    private RedisError unknown() {
+        String reason = switch (option(0)) {
+            case "del", "unlink", "expire", "flushdb", "flushall" ->
+                "other regions may have likes that this node has not seen; take likes back with SREM";
+            case "set", "incr", "incrby", "decr", "decrby" -> "a count follows from its likes; use SADD and SREM";
+            case "eval", "evalsha", "script" -> "SADD and SREM already count each user once, without a script";
+            case "smembers" -> "a post may have millions of likers; use SSCAN";
+            case "watch" -> "regions write without asking each other, so no node can guard a key";
+            default -> null;
+        };
+        if (reason != null) {
+            return new RedisError("ERR '" + option(0) + "' is not supported: " + reason);
+        }
+        StringBuilder arguments = new StringBuilder();
+        for (int i = 1; i < size() && arguments.length() < QUOTED_MAX; i++) {
+            arguments.append(quoted(i)).append(' ');
+        }
+        return new RedisError("ERR unknown command " + quoted(0) + ", with args beginning with: " + arguments);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.likewise.node.redis;
+
+/**
+ * A pattern of {@code PSUBSCRIBE} or {@code SSCAN}, with {@code * ? [a-c] [^a]} and the backslash. A match takes at
+ * most the product of both lengths in steps. A regular expression could take much longer.
+ */
+record Glob(String pattern) {
+    private static final int BYTES_MAX = 256;
+    private static final int MISMATCH = -1;
+
+    Glob {
+        if (pattern.length() > BYTES_MAX) {
+            throw new RedisError("ERR pattern: " + pattern.length() + " bytes (expected: at most " + BYTES_MAX + ")");
+        }
+    }
+
+    boolean matches(String word) {
+        int at = 0;
+        int afterStar = MISMATCH;
+        int starTakesUntil = 0;
+        int i = 0;
+        while (i < word.length() || at < pattern.length()) {
+            if (has(at, '*')) {
+                afterStar = ++at;
+                starTakesUntil = i;
+                continue;
+            }
+            at = i < word.length() && at < pattern.length() ? match(at, word.charAt(i++)) : MISMATCH;
+            if (at == MISMATCH) {
+                if (afterStar == MISMATCH || starTakesUntil == word.length()) {
+                    return false;
+                }
+                at = afterStar;
+                i = ++starTakesUntil;
+            }
+        }
+        return true;
+    }
+
+    /** The place after the element that starts here, if the element matches the character. */
+    private int match(int start, char c) {
+        if (has(start, '[')) {
+            return matchClass(start + 1, c);
+        }
+        int at = unescaped(start);
+        return has(start, '?') || has(at, c) ? at + 1 : MISMATCH;
+    }
+
+    private int matchClass(int start, char c) {
+        boolean negated = has(start, '^');
+        boolean found = false;
+        int at = negated ? start + 1 : start;
+        while (at < pattern.length() && !has(at, ']')) {
+            int first = unescaped(at);
+            int last = has(first + 1, '-') && first + 2 < pattern.length() ? first + 2 : first;
+            found |= c >= pattern.charAt(first) && c <= pattern.charAt(last);
+            at = last + 1;
+        }
+        return found == negated ? MISMATCH : at + 1;
+    }
+
+    private int unescaped(int at) {
+        return has(at, '\\') && at + 1 < pattern.length() ? at + 1 : at;
+    }
+
+    private boolean has(int at, char c) {
+        return at < pattern.length() && pattern.charAt(at) == c;
+    }
+}

@@ -1,0 +1,225 @@
+package dev.likewise.node.redis;
+
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.http.auth.BearerCredentials;
+import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.HttpCounters.RedisCounters;
+import dev.likewise.node.redis.Command.Verb;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Who a client is, and the commands that client libraries send when they connect. Runs on the event loop. */
+final class Handshake {
+    private static final String SCOPE = "likes:batch";
+    /** Clients choose their commands by this version. */
+    private static final String REDIS_VERSION = "7.0.0";
+
+    private static final Caller TRUSTED = new Caller(null, Set.of(), true);
+
+    private final Services services;
+    private final RedisConnection connection;
+    private final Replies replies;
+    private final long id;
+    private Caller caller;
+    private String name;
+
+    Handshake(Services services, RedisConnection connection, Replies replies, long id) {
+        this.services = services;
+        this.connection = connection;
+        this.replies = replies;
+        this.id = id;
+        reset();
+    }
+
+    void reset() {
+        caller = usesTokens() ? Caller.ANONYMOUS : TRUSTED;
+        name = null;
+        replies.setVersion(2);
+    }
+
+    private boolean usesTokens() {
+        return services.credentials() instanceof BearerCredentials;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** False again when the token expires. */
+    boolean isAuthenticated() {
+        return caller.trusted()
+                || (caller.has(SCOPE) && !caller.isOver(services.clock().millis()));
+    }
+
+    void requireAuthenticated() {
+        if (!isAuthenticated()) {
+            throw new RedisError(
+                    caller.has(SCOPE) ? "NOAUTH the token has expired" : "NOAUTH Authentication required.");
+        }
+    }
+
+    /** {@code AUTH [user] token}. The user is ignored, because the token names its own. */
+    void auth(Command command) {
+        if (command.size() > 3) {
+            throw RedisError.syntax();
+        }
+        authenticate(command.word(command.size() - 1), () -> Replies.Status.OK);
+    }
+
+    private void authenticate(String token, Supplier<Object> reply) {
+        if (!usesTokens()) {
+            throw new RedisError("ERR AUTH <password> called without any password configured for the default user."
+                    + " Are you sure your configuration is correct?");
+        }
+        connection.await(() -> services.credentials().identify(token, connection, found -> {
+            if (found.has(SCOPE)) {
+                caller = found;
+                connection.resume(reply.get());
+            } else {
+                connection.resume(new RedisError("WRONGPASS the token lacks the scope " + SCOPE));
+            }
+        }));
+    }
+
+    /** {@code HELLO [version [AUTH user token] [SETNAME name]]}. */
+    void hello(Command command) {
+        long version = command.size() == 1
+                ? replies.version()
+                : command.integer(1, "ERR Protocol version is not an integer or out of range");
+        if (version != 2 && version != 3) {
+            throw new RedisError("NOPROTO unsupported protocol version");
+        }
+        String token = null;
+        String given = name;
+        int at = 2;
+        while (at < command.size()) {
+            if (command.option(at).equals("auth") && at + 2 < command.size()) {
+                token = command.word(at + 2);
+                at += 3;
+            } else if (command.option(at).equals("setname") && at + 1 < command.size()) {
+                given = checkedName(command.word(at + 1));
+                at += 2;
+            } else {
+                throw new RedisError("ERR Syntax error in HELLO option " + command.quoted(at));
+            }
+        }
+        String newName = given;
+        if (token == null) {
+            requireAuthenticated();
+            replies.add(greet((int) version, newName));
+        } else {
+            authenticate(token, () -> greet((int) version, newName));
+        }
+    }
+
+    private Map<String, Object> greet(int version, String newName) {
+        replies.setVersion(version);
+        name = newName;
+        Map<String, Object> greeting = new LinkedHashMap<>();
+        greeting.put("server", "likewise");
+        greeting.put("version", REDIS_VERSION);
+        greeting.put("proto", version);
+        greeting.put("id", id);
+        greeting.put("mode", "standalone");
+        greeting.put("role", "master");
+        greeting.put("modules", List.of());
+        return greeting;
+    }
+
+    private static String checkedName(String name) {
+        if (!name.matches("[!-~]*")) {
+            throw new RedisError("ERR Client names cannot contain spaces, newlines or special characters.");
+        }
+        return name.isEmpty() ? null : name;
+    }
+
+    Object client(Command command) {
+        int words = switch (command.option(1)) {
+            case "id", "getname", "info", "help" -> 2;
+            case "setname" -> 3;
+            case "setinfo" -> 4;
+            default -> throw command.unknownSubcommand();
+        };
+        if (command.size() != words) {
+            throw RedisError.arguments("client|" + command.option(1));
+        }
+        return switch (command.option(1)) {
+            case "id" -> id;
+            case "getname" -> name;
+            case "info" ->
+                "id=" + id + " name=" + (name == null ? "" : name) + " db=0 resp=" + replies.version() + "\n";
+            case "help" -> List.of("ID", "INFO", "GETNAME", "SETNAME <name>", "SETINFO <attribute> <value>");
+            case "setname" -> {
+                name = checkedName(command.word(2));
+                yield Replies.Status.OK;
+            }
+            default -> Replies.Status.OK;
+        };
+    }
+
+    static Object select(Command command) {
+        return command.integer(1) == 0 ? Replies.Status.OK : new RedisError("ERR DB index is out of range");
+    }
+
+    /** {@code COMMAND}. Without {@code DOCS}, redis-cli uses the help that it has built in. */
+    static Object commands(Command command) {
+        Stream<Verb> verbs =
+                command.size() > 2 ? command.wordsFrom(2).stream().map(Verb::named) : Stream.of(Verb.values());
+        return switch (command.size() == 1 ? "info" : command.option(1)) {
+            case "info" ->
+                verbs.map(verb -> verb == null ? null : describe(verb)).toList();
+            case "count" -> command.size() == 2 ? verbs.count() : RedisError.arguments("command|count");
+            case "list" -> command.size() == 2 ? verbs.map(Verb::label).toList() : RedisError.syntax();
+            case "help" -> List.of("COUNT", "LIST", "INFO [<command> ...]");
+            default -> command.unknownSubcommand();
+        };
+    }
+
+    /** Name, arity, flags, the places of the first and the last key, the step between keys, and no ACL categories. */
+    private static List<Object> describe(Verb verb) {
+        String flag = switch (verb.kind) {
+            case WRITE -> "write";
+            case QUERY -> "readonly";
+            case SUBSCRIPTION -> "pubsub";
+            case CONNECTION -> "fast";
+        };
+        int key = verb.kind == Command.Kind.WRITE || verb.kind == Command.Kind.QUERY ? 1 : 0;
+        return List.of(verb.label(), verb.arity, List.of(flag), key, verb == Verb.MGET ? -1 : key, key, List.of());
+    }
+
+    String info(Command command) {
+        NodeView view = services.view();
+        RedisCounters counters = services.counters().redis();
+        Set<String> asked =
+                IntStream.range(1, command.size()).mapToObj(command::option).collect(Collectors.toSet());
+        boolean all = asked.isEmpty() || !Collections.disjoint(asked, Set.of("all", "default", "everything"));
+        return Stream.of(
+                        List.of(
+                                "Server",
+                                "redis_version:" + REDIS_VERSION,
+                                "redis_mode:standalone",
+                                "server_name:likewise"),
+                        List.of("Clients", "connected_clients:" + counters.connections()),
+                        List.of("Persistence", "loading:" + (view.isJoining() ? 1 : 0)),
+                        List.of("Stats", "total_commands_processed:" + counters.commands()),
+                        List.of("Replication", "role:master"),
+                        List.of("Cluster", "cluster_enabled:0"),
+                        List.of(
+                                "Likewise",
+                                "region:" + view.self().region(),
+                                "node:" + view.self().node(),
+                                "ready:" + (view.notReady().isEmpty() ? 1 : 0)))
+                .filter(section -> all || asked.contains(section.get(0).toLowerCase(Locale.ROOT)))
+                .map(section -> "# " + String.join("\r\n", section) + "\r\n")
+                .collect(Collectors.joining("\r\n"));
+    }
+}

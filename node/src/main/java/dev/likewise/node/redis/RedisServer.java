@@ -1,0 +1,109 @@
+package dev.likewise.node.redis;
+
+import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.Taps;
+import dev.likewise.node.config.HostPort.ListenException;
+import dev.likewise.node.http.NodeHttp;
+import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.HttpCounters.RedisCounters;
+import dev.likewise.node.http.server.HttpServer;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The port of the Redis protocol. It shares the event loops, read threads, tokens, certificate and timeouts of the
+ * public HTTP port. So start it after {@link NodeHttp}, and close it before. Safe for all threads.
+ */
+public final class RedisServer implements AutoCloseable {
+    /** The event that tells a connection to read no more commands. */
+    static final Object DRAIN = new Object();
+
+    final Taps taps;
+    final HttpServer http;
+    final Services services;
+    final Queries queries;
+    final Publisher publisher;
+
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final AtomicLong lastId = new AtomicLong();
+    private final Channel listening;
+    private volatile boolean draining;
+
+    /**
+     * Starts to listen. Blocks.
+     *
+     * @param address port 0 takes a free port
+     * @throws IOException if the address cannot be bound; nothing is left running then
+     */
+    public RedisServer(InetSocketAddress address, Taps taps, Reads reads, NodeHttp beside) throws IOException {
+        this.taps = taps;
+        http = beside.publicPort();
+        services = beside.live().services();
+        queries = new Queries(services.likersVisibility());
+        publisher = new Publisher(services.reader(), beside.live().settings());
+        ChannelFuture bound = http.listen(address, this::accept);
+        listening = bound.channel();
+        if (!bound.isSuccess()) {
+            close();
+            throw new ListenException("redis", address, bound.cause());
+        }
+        reads.watch(beside.live().and(publisher));
+    }
+
+    private void accept(SocketChannel channel) {
+        RedisCounters counters = services.counters().redis();
+        if (connections.size() >= http.limits().connectionsMax()) {
+            counters.dropped().increment();
+            if (http.tls().isEmpty()) {
+                channel.writeAndFlush(
+                        ByteBufUtil.writeAscii(channel.alloc(), "-ERR max number of clients reached\r\n"));
+            }
+            channel.close();
+            return;
+        }
+        // A subscriber may be silent for ever, so only the kernel can find out that its machine is gone.
+        channel.config().setKeepAlive(true);
+        http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.context().newHandler(channel.alloc())));
+        channel.pipeline().addLast(new RedisConnection(this, channel, lastId.incrementAndGet()));
+        connections.add(channel);
+        counters.connections().increment();
+        channel.closeFuture().addListener(closed -> counters.connections().decrement());
+        if (draining) {
+            // drain() may have missed this connection.
+            channel.pipeline().fireUserEventTriggered(DRAIN);
+        }
+    }
+
+    public InetSocketAddress address() {
+        return (InetSocketAddress) listening.localAddress();
+    }
+
+    /**
+     * Takes no more connections or commands, answers the commands that were read, and closes the connections. Blocks
+     * for at most this long. Call it while the engine still takes taps.
+     */
+    public void drain(long millis) throws InterruptedException {
+        listening.close().awaitUninterruptibly();
+        draining = true;
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(DRAIN));
+        connections.newCloseFuture().await(millis);
+    }
+
+    /** Closes all connections at once. A second call does nothing. */
+    @Override
+    public void close() {
+        if (listening.isOpen()) {
+            listening.close().awaitUninterruptibly();
+        }
+        connections.close().awaitUninterruptibly();
+        publisher.close();
+    }
+}

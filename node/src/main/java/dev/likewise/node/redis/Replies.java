@@ -1,0 +1,115 @@
+package dev.likewise.node.redis;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/** Collects the replies of one connection in one buffer, in version 2 or 3 of the protocol. Runs on the event loop. */
+final class Replies {
+    /** A larger buffer is sent at once, so that the connection notices a slow reader. */
+    private static final int BUFFER_BYTES = 32 << 10;
+
+    private static final int LINE_END = '\r' << 8 | '\n';
+
+    /** The replies that are one plain word. */
+    enum Status {
+        OK,
+        PONG,
+        QUEUED,
+        RESET
+    }
+
+    private final Channel channel;
+    private ByteBuf buffer;
+    private int version = 2;
+
+    Replies(Channel channel) {
+        this.channel = channel;
+    }
+
+    int version() {
+        return version;
+    }
+
+    void setVersion(int version) {
+        this.version = version;
+    }
+
+    /** Adds {@code null}, a number, a word, a {@link Status}, a {@link RedisError}, or a list or map of those. */
+    void add(Object value) {
+        if (value instanceof Number number) {
+            head(':', number.longValue());
+        } else if (value instanceof String word) {
+            head('$', word.length());
+            line(word);
+        } else if (value instanceof List<?> list) {
+            beginArray(list.size());
+            list.forEach(this::add);
+        } else if (value instanceof Map<?, ?> map) {
+            head(version == 2 ? '*' : '%', version == 2 ? 2L * map.size() : map.size());
+            map.forEach((key, element) -> {
+                add(key);
+                add(element);
+            });
+        } else if (value instanceof RedisError error) {
+            // An error may quote a client's word. A line end in that word would forge a second reply.
+            line("-" + error.getMessage().replace('\r', ' ').replace('\n', ' '));
+        } else if (value == null) {
+            line(version == 2 ? "$-1" : "_");
+        } else {
+            line("+" + ((Status) value).name());
+        }
+    }
+
+    /** The next replies are the elements of this array. */
+    void beginArray(int size) {
+        head('*', size);
+    }
+
+    /** Adds a message for a subscriber. */
+    void push(Object... elements) {
+        head(version == 2 ? '*' : '>', elements.length);
+        for (Object element : elements) {
+            add(element);
+        }
+    }
+
+    private void head(char type, long number) {
+        buffer().writeByte(type);
+        if (number >= 0 && number <= 9) {
+            buffer.writeByte('0' + (int) number).writeShort(LINE_END);
+        } else {
+            line(Long.toString(number));
+        }
+    }
+
+    private void line(String text) {
+        buffer().writeCharSequence(text, StandardCharsets.ISO_8859_1);
+        buffer.writeShort(LINE_END);
+    }
+
+    private ByteBuf buffer() {
+        if (buffer != null && buffer.readableBytes() > BUFFER_BYTES) {
+            flush();
+        }
+        if (buffer == null) {
+            buffer = channel.alloc().ioBuffer();
+        }
+        return buffer;
+    }
+
+    /** False while the client does not take its replies. A closed connection has room, because it drops all replies. */
+    boolean hasRoom() {
+        return channel.isWritable() || !channel.isActive();
+    }
+
+    void flush() {
+        if (buffer != null) {
+            ByteBuf full = buffer;
+            buffer = null;
+            channel.writeAndFlush(full, channel.voidPromise());
+        }
+    }
+}

@@ -22,6 +22,24 @@ public final class PnVector {
         this.columns = columns;
     }
 
+    /**
+     * A vector with one column for each replica. The arrays are copied.
+     *
+     * @throws IllegalArgumentException if the lengths differ, the replicas do not ascend, or a column is zero
+     */
+    public static PnVector of(ReplicaId[] replicas, PnCounter[] columns) {
+        boolean valid = replicas.length == columns.length;
+        for (int i = 0; valid && i < replicas.length; i++) {
+            valid = !columns[i].equals(PnCounter.ZERO) && (i == 0 || replicas[i - 1].compareTo(replicas[i]) < 0);
+        }
+        if (!valid) {
+            throw new IllegalArgumentException(
+                    "columns: " + Arrays.toString(columns) + " of " + Arrays.toString(replicas)
+                            + " (expected: ascending replicas, each with a column that is not zero)");
+        }
+        return replicas.length == 0 ? EMPTY : new PnVector(replicas.clone(), columns.clone());
+    }
+
     /** One replica's column, {@link PnCounter#ZERO} if it has none. */
     public PnCounter column(ReplicaId replica) {
         int at = Arrays.binarySearch(replicas, replica);

@@ -26,6 +26,19 @@ class PnVectorTest {
     }
 
     @Test
+    void aVectorOfArraysNeedsAscendingReplicasAndNoZero() {
+        PnCounter one = new PnCounter(1, 0);
+        PnCounter[] ones = {one, one};
+
+        assertThat(PnVector.of(new ReplicaId[] {EU, US}, ones))
+                .isEqualTo(PnVector.EMPTY.with(US, one).with(EU, one));
+        assertThatIllegalArgumentException().isThrownBy(() -> PnVector.of(new ReplicaId[] {US, EU}, ones));
+        assertThatIllegalArgumentException().isThrownBy(() -> PnVector.of(new ReplicaId[] {EU}, ones));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PnVector.of(new ReplicaId[] {EU}, new PnCounter[] {PnCounter.ZERO}));
+    }
+
+    @Test
     void theCountThatIsServedIsNeverBelowZero() {
         PnVector vector = PnVector.EMPTY.with(US, new PnCounter(0, 1));
 

@@ -1,21 +1,21 @@
 package dev.likewise.node.engine;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.engine.StoreRecovery.Generation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The columns of subjects as readers see them, by shard; bounded in memory. Safe for all threads.
  *
  * <p>The sync stage publishes, in step order, what became durable. A reader that finds no entry loads it from the
- * store. The load runs under the entry's lock, and publishing waits for it: so an old load never overwrites newer
- * columns. A load can see commits that the running sync makes durable; it is then ahead by that one sync.
+ * store. Publishing does not wait for a load, and an old load never overwrites newer columns: see
+ * {@link ColumnsCache}. A load can see commits that the running sync makes durable; it is then ahead by that one
+ * sync.
  *
  * <p>Each key has the number of its {@link Generation}. So columns from a store that failed are never served after the
  * recovery, even if their load ends late.
@@ -25,45 +25,30 @@ import java.util.function.Supplier;
  * published, so a reader never sees a count go back.
  */
 final class PublishedCounts {
-    /** The approximate memory of an entry without its id and columns. */
-    private static final int ENTRY_BYTES = 250;
-
-    private static final int COLUMN_BYTES = 50;
-
-    private record Key(int generation, int epoch, int shard, Subject subject) {}
+    /** Far more than there are read threads, so that loads of different subjects seldom wait for each other. */
+    private static final int LOAD_LOCKS = 1024;
 
     private record EarlyKey(int generation, int shard, Subject subject) {}
 
-    private final Cache<Key, PnVector> entries;
+    private final long shardBytesMax;
+    private final AtomicReferenceArray<ColumnsCache> caches;
     private final Map<EarlyKey, PnVector> early = new ConcurrentHashMap<>();
-    /** How often each shard's entries were forgotten. */
-    private final AtomicIntegerArray epochs;
+    private final Object[] loadLocks =
+            Stream.generate(Object::new).limit(LOAD_LOCKS).toArray();
 
     /**
      * @param shards the number of shards
      * @param bytesMax the approximate limit of the cache
      */
     PublishedCounts(int shards, long bytesMax) {
-        epochs = new AtomicIntegerArray(shards);
-        entries = Caffeine.newBuilder()
-                .maximumWeight(bytesMax)
-                .weigher(PublishedCounts::bytes)
-                // Run maintenance on the calling thread: waking another one costs more than the work.
-                .executor(Runnable::run)
-                .build();
-    }
-
-    private static int bytes(Key key, PnVector columns) {
-        return ENTRY_BYTES + key.subject().id().length() + COLUMN_BYTES * columns.size();
-    }
-
-    private Key key(int generation, int shard, Subject subject) {
-        return new Key(generation, epochs.get(shard), shard, subject);
+        shardBytesMax = bytesMax / shards;
+        caches = new AtomicReferenceArray<>(shards);
+        forgetAll();
     }
 
     /** Publishes durable columns. Only the sync stage uses this. */
     void publish(int generation, int shard, Subject subject, PnVector columns) {
-        entries.put(key(generation, shard, subject), columns);
+        caches.get(shard).put(generation, subject, columns);
     }
 
     /**
@@ -81,25 +66,31 @@ final class PublishedCounts {
 
     /**
      * Forgets a shard's entries, because a step changed columns without publishing them. A load under way may have read
-     * the store before the step; its result gets the old epoch and is never found. Only the sync stage uses this.
+     * the store before the step; its result goes to the old cache and is never found.
      */
     void forget(int shard) {
-        epochs.incrementAndGet(shard);
-        entries.asMap().keySet().removeIf(key -> key.shard() == shard);
+        caches.set(shard, new ColumnsCache(shardBytesMax));
+    }
+
+    private void forgetAll() {
+        for (int shard = 0; shard < caches.length(); shard++) {
+            forget(shard);
+        }
     }
 
     /** The columns from memory, or from {@code load}; blocks for the load. */
     PnVector get(int generation, int shard, Subject subject, Supplier<PnVector> load) {
         PnVector ahead = early(generation, shard, subject);
-        Key key = key(generation, shard, subject);
-        PnVector found = entries.getIfPresent(key);
-        return PnVector.merge(found != null ? found : entries.get(key, absent -> load.get()), ahead);
+        // Loads of one subject take turns. Otherwise the cache could keep older columns than another load has shown.
+        synchronized (loadLocks[Math.floorMod(subject.hashCode(), LOAD_LOCKS)]) {
+            return PnVector.merge(caches.get(shard).get(generation, subject, load), ahead);
+        }
     }
 
     /** The columns from memory, or null if they are not there. Never blocks. */
     PnVector getIfPresent(int generation, int shard, Subject subject) {
         PnVector ahead = early(generation, shard, subject);
-        PnVector found = entries.getIfPresent(key(generation, shard, subject));
+        PnVector found = caches.get(shard).get(generation, subject);
         return found == null ? null : PnVector.merge(found, ahead);
     }
 
@@ -112,7 +103,7 @@ final class PublishedCounts {
 
     /** Frees the memory of earlier generations. */
     void clearBefore(int generation) {
-        entries.invalidateAll();
+        forgetAll();
         early.keySet().removeIf(key -> key.generation() < generation);
     }
 }

@@ -40,6 +40,20 @@ class PublishedCountsTest {
     }
 
     @Test
+    void aSecondLoadOfASubjectWaitsForTheFirst() throws Exception {
+        CompletableFuture<PnVector> shown = new CompletableFuture<>();
+        Thread second = new Thread(() -> shown.complete(counts.get(1, 0, POST, () -> NEW)));
+
+        counts.get(1, 0, POST, () -> {
+            second.start();
+            await().until(() -> second.getState() != Thread.State.RUNNABLE);
+            return OLD;
+        });
+
+        assertThat(shown.get(10, TimeUnit.SECONDS)).isEqualTo(OLD);
+    }
+
+    @Test
     void whatIsPublishedIsNotLoaded() {
         counts.publish(1, 0, POST, NEW);
 
@@ -100,15 +114,16 @@ class PublishedCountsTest {
     @Test
     void memoryIsBounded() {
         PublishedCounts small = new PublishedCounts(8, 30_000);
-        for (int i = 0; i < 1_000; i++) {
-            small.publish(1, 0, Subject.post("p" + i), NEW);
+        for (int i = 0; i < 10_000; i++) {
+            small.publish(1, i % 8, Subject.post("p" + i), NEW);
         }
         long kept = 0;
-        for (int i = 0; i < 1_000; i++) {
-            kept += small.getIfPresent(1, 0, Subject.post("p" + i)) == null ? 0 : 1;
+        for (int i = 0; i < 10_000; i++) {
+            kept += small.getIfPresent(1, i % 8, Subject.post("p" + i)) == null ? 0 : 1;
         }
 
-        assertThat(kept).isBetween(50L, 100L);
+        // An entry takes 13 bytes here.
+        assertThat(kept).isBetween(15_000L / 13, 30_000L / 13);
     }
 
     private static PnVector likes(long n) {

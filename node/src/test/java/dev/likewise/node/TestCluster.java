@@ -56,6 +56,7 @@ public final class TestCluster implements AutoCloseable {
                 .with("shards", "4")
                 .with("writers", "2")
                 .with("block-cache-bytes", "8MiB")
+                .with("register-filter-bytes", "1MiB")
                 .with("write-buffer-bytes", "8MiB")
                 .with("heartbeat", "100ms")
                 .with("link-timeout", "2s")

@@ -120,6 +120,7 @@ final class LocalCluster implements AutoCloseable {
     /** Several nodes share a laptop's memory. */
     private static NodeConfig small(NodeConfig config) {
         return config.with("count-cache-bytes", "16MiB")
+                .with("register-filter-bytes", "4MiB")
                 .with("block-cache-bytes", "32MiB")
                 .with("write-buffer-bytes", "32MiB")
                 .with("wal-bytes", "64MiB")

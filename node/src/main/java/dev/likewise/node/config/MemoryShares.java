@@ -8,11 +8,12 @@ import java.lang.management.ManagementFactory;
  * process's memory limit. In a container that is the container's limit, and the kernel kills a process that takes more.
  *
  * @param countCache published counts, in the heap
+ * @param registerFilter the filter of absent registers, in the heap
  * @param blockCache RocksDB's blocks, with indexes and filters
  * @param writeBuffer RocksDB's memtables; while they are flushed there may be as much again
  * @param direct network buffers and bodies
  */
-public record MemoryShares(long countCache, long blockCache, long writeBuffer, long direct) {
+public record MemoryShares(long countCache, long registerFilter, long blockCache, long writeBuffer, long direct) {
     private static final long MIB = 1L << 20;
     /** An estimate for classes, compiled code, the collector's tables and stacks. */
     static final long JVM = 160 * MIB;
@@ -37,6 +38,7 @@ public record MemoryShares(long countCache, long blockCache, long writeBuffer, l
         // The shares leave a reserve for fragmentation in malloc.
         return new MemoryShares(
                 Math.min(128 * MIB, percent(25, heap)),
+                Math.min(32 * MIB, Math.max(MIB, percent(4, heap))),
                 Math.min(256 * MIB, percent(35, outside)),
                 Math.min(48 * MIB, percent(8, outside)),
                 Math.min(heap, percent(30, outside)));

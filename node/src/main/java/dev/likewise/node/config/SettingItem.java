@@ -47,6 +47,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
                 "auth-threads", half,
                 "read-threads", Math.min(256, Math.max(4, processors)),
                 "count-cache-bytes", memory.countCache(),
+                "register-filter-bytes", memory.registerFilter(),
                 "block-cache-bytes", memory.blockCache(),
                 "write-buffer-bytes", memory.writeBuffer(),
                 "bodies-bytes-max", Math.min(64L << 20, memory.direct() / 2),

@@ -404,6 +404,14 @@ public record Settings(
             long blockCacheBytes,
 
             @Setting(
+                    name = "register-filter-bytes",
+                    value = "4 % of the heap, at most 32MiB",
+                    range = "1KiB to 8GiB",
+                    help = "Memory in the heap that knows which likes do not exist. With less than one byte for each"
+                            + " stored like, new likes and pages get slower.")
+            long registerFilterBytes,
+
+            @Setting(
                     name = "write-buffer-bytes",
                     value = "8 % of the memory beside heap and JVM, at most 48MiB",
                     range = "1MiB to 1024GiB",

@@ -122,6 +122,10 @@ final class UpkeepMetrics {
                         "likewise_rocksdb_write_stopped",
                         "Whether RocksDB takes no writes until compaction has caught up: 1 or 0.")
                 .is(load.writeStopped() ? 1 : 0);
+        out.counter("likewise_rocksdb_reads_total", "Lookups and scans that reached RocksDB.")
+                .is(load.reads());
+        out.counter("likewise_rocksdb_written_rows_total", "Rows written or erased since the store was made.")
+                .is(load.writtenRows());
         MetricWriter.Gauge tables =
                 out.gauge("likewise_rocksdb_table_bytes", "Size of the table files in use, by column family.");
         MetricWriter.Gauge rows = out.gauge("likewise_rocksdb_rows", "Approximate number of rows, by column family.");

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -69,6 +70,7 @@ final class Database implements Wal, AutoCloseable {
     private final WriteOptions writeOptions;
     private final CloseGuard guard = new CloseGuard();
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+    private final LongAdder reads = new LongAdder();
 
     private Database(Path dir, NativeStack natives, RocksDB rocks, Map<Family, ColumnFamilyHandle> handles) {
         this.dir = dir;
@@ -134,6 +136,7 @@ final class Database implements Wal, AutoCloseable {
     byte[] get(Family family, byte[] key) {
         guard.enter();
         try {
+            reads.increment();
             return rocks.get(handles.get(family), readOptions, key);
         } catch (RocksDBException e) {
             throw unreadable(family, e);
@@ -146,6 +149,7 @@ final class Database implements Wal, AutoCloseable {
     Peek peek(Family family, byte[] key) {
         guard.enter();
         try {
+            reads.increment();
             byte[] value = rocks.get(handles.get(family), inMemory, key);
             return value == null ? Peek.NOTHING : new Peek(true, value);
         } catch (RocksDBException e) {
@@ -189,6 +193,7 @@ final class Database implements Wal, AutoCloseable {
 
     /** The caller must have entered the guard. */
     private void scan(Family family, byte[] from, byte[] to, ReadOptions options, RowVisitor visitor) {
+        reads.increment();
         // Keep this order: the iterator refers to the bound and must be closed first.
         try (Slice bound = new Slice(to);
                 RocksIterator rows = rocks.newIterator(handles.get(family), options.setIterateUpperBound(bound))) {
@@ -241,6 +246,7 @@ final class Database implements Wal, AutoCloseable {
         byte[] get(Family family, byte[] key) {
             enter();
             try {
+                reads.increment();
                 return rocks.get(handles.get(family), options, key);
             } catch (RocksDBException e) {
                 throw unreadable(family, e);
@@ -333,6 +339,21 @@ final class Database implements Wal, AutoCloseable {
             return rocks.getLongProperty(handles.get(family), name);
         } catch (RocksDBException e) {
             throw unreadable(family, e);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    /** The lookups and scans since the database was opened. */
+    long reads() {
+        return reads.sum();
+    }
+
+    /** The rows that were ever written or erased. RocksDB gives each of them a sequence number. */
+    long writtenRows() {
+        guard.enter();
+        try {
+            return rocks.getLatestSequenceNumber();
         } finally {
             guard.leave();
         }

@@ -44,6 +44,7 @@ public final class RocksNodeStore implements EngineStore {
     private final StoreIdentity identity;
     private final ReplicaTable replicas;
     private final SparseRelations sparse;
+    private final RegisterFilter filter;
     private DiskFaults faults = new DiskFaults();
     private WritePath writes;
     private final ReceiptTable receipts;
@@ -57,14 +58,16 @@ public final class RocksNodeStore implements EngineStore {
         this.identity = readIdentity(database);
         this.replicas = ReplicaTable.read(database);
         this.sparse = SparseRelations.of(database, identity.placement().shards());
+        this.filter = new RegisterFilter(database, options.registerFilterBytes());
         this.writes = new WritePath(database.dir(), database);
         this.receipts = new ReceiptTable(database, replicas, options.receiptTtlMillis());
         this.readers = IntStream.range(0, identity.placement().shards())
-                .mapToObj(shard -> new RocksShardReader(database, replicas, sparse, shard))
+                .mapToObj(shard -> new RocksShardReader(database, replicas, sparse, filter, shard))
                 .toList();
         for (Family family : Family.values()) {
             familyNumbers.put(family, database.familyNumber(family));
         }
+        filter.fill();
     }
 
     private static StoreIdentity readIdentity(Database database) {
@@ -187,7 +190,10 @@ public final class RocksNodeStore implements EngineStore {
         for (Commit commit : commits) {
             Objects.checkIndex(commit.shard(), shards());
             encoder.add(commit);
-            commit.registers().forEach(write -> sparse.add(write.key().subject()));
+            commit.registers().forEach(write -> {
+                sparse.add(write.key().subject());
+                filter.add(write.key());
+            });
         }
         if (!answered.isEmpty()) {
             encoder.add(receipts, answered, wallMillis);
@@ -343,6 +349,8 @@ public final class RocksNodeStore implements EngineStore {
                 database.property(Family.EDGES, "rocksdb.num-running-compactions"),
                 database.property(Family.EDGES, "rocksdb.num-running-flushes"),
                 database.property(Family.EDGES, "rocksdb.is-write-stopped") != 0,
+                database.reads(),
+                database.writtenRows(),
                 families);
     }
 
@@ -372,6 +380,8 @@ public final class RocksNodeStore implements EngineStore {
      * @param memtableBytes rows that are not in table files yet
      * @param pendingCompactionBytes data that compaction must rewrite
      * @param writeStopped whether writes wait until compaction has caught up
+     * @param reads lookups and scans since the store was opened
+     * @param writtenRows rows that were written or erased since the store was made
      * @param families by the name of each column family
      */
     public record StoreLoad(
@@ -382,6 +392,8 @@ public final class RocksNodeStore implements EngineStore {
             long runningCompactions,
             long runningFlushes,
             boolean writeStopped,
+            long reads,
+            long writtenRows,
             SortedMap<String, FamilyLoad> families) {
         /**
          * One column family.

@@ -32,12 +32,15 @@ final class RocksShardReader implements ShardReader {
     private final Database database;
     private final ReplicaTable replicas;
     private final SparseRelations sparse;
+    private final RegisterFilter filter;
     private final int shard;
 
-    RocksShardReader(Database database, ReplicaTable replicas, SparseRelations sparse, int shard) {
+    RocksShardReader(
+            Database database, ReplicaTable replicas, SparseRelations sparse, RegisterFilter filter, int shard) {
         this.database = database;
         this.replicas = replicas;
         this.sparse = sparse;
+        this.filter = filter;
         this.shard = shard;
     }
 
@@ -58,19 +61,25 @@ final class RocksShardReader implements ShardReader {
     public List<StoredRegister> registers(List<RegisterKey> keys) {
         database.requireOpen();
         List<StoredRegister> registers = new ArrayList<>(keys.size());
-        ByteWriter writer = Keys.buffer();
         for (RegisterKey key : keys) {
-            byte[] row = Keys.register(writer.clear(), shard, key).toBytes();
-            byte[] value = sparse.mayHold(key.subject()) ? database.get(Family.EDGES, row) : null;
-            registers.add(register(row, value));
+            registers.add(mayHold(key) ? read(key) : StoredRegister.NONE);
         }
         return registers;
+    }
+
+    private boolean mayHold(RegisterKey key) {
+        return sparse.mayHold(key.subject()) && filter.mayHold(key);
+    }
+
+    private StoredRegister read(RegisterKey key) {
+        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+        return register(row, database.get(Family.EDGES, row));
     }
 
     @Override
     public StoredRegister registerInMemory(RegisterKey key) {
         database.requireOpen();
-        if (!sparse.mayHold(key.subject())) {
+        if (!mayHold(key)) {
             return StoredRegister.NONE;
         }
         byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
@@ -383,7 +392,8 @@ final class RocksShardReader implements ShardReader {
     /**
      * Knows which subjects may have registers in the relations that hide counts. Few users set them, but every count
      * read checks them. A bitmap by hash answers "none" without a lookup. A shared bit or a purged register causes a
-     * needless lookup: with a million subjects, in one read of eight.
+     * needless lookup: with a million subjects, in one read of eight. Unlike the {@link RegisterFilter}, the bitmap is
+     * complete when the store opens, and likes do not fill it.
      *
      * <p>Safe for all threads: a thread that sees a commit also sees the bits of its subjects.
      */
@@ -440,7 +450,7 @@ final class RocksShardReader implements ShardReader {
         }
 
         private static int bit(Subject subject) {
-            return (int) (SubjectHash.of(subject.id()) + subject.relation()) & (BITS - 1);
+            return (int) (SubjectHash.mix(subject.id().hashCode()) + subject.relation()) & (BITS - 1);
         }
     }
 }

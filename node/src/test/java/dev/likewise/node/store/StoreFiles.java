@@ -18,7 +18,7 @@ final class StoreFiles {
     static final StoreIdentity IDENTITY = new StoreIdentity("test", PLACEMENT, A);
 
     /** Small, so that tests also flush and compact. */
-    static final StoreSettings SMALL = new StoreSettings(4 << 20, 4 << 20, 16 << 20, 64, 2, 86_400_000);
+    static final StoreSettings SMALL = new StoreSettings(4 << 20, 1 << 20, 4 << 20, 16 << 20, 64, 2, 86_400_000);
 
     private static final byte[] BEYOND = new byte[512];
 

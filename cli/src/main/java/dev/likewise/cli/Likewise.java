@@ -110,6 +110,8 @@ final class Likewise extends BaseCommand {
                     "sim", "Simulates whole clusters on virtual time, one schedule per seed, and checks laws."));
             line.addSubcommand(
                     OtherJar.command("chaos", "Puts faults into real processes and judges what clients saw."));
+            line.addSubcommand(
+                    OtherJar.command("bench", "Measures nodes on this machine, beside Redis and PostgreSQL."));
         }
         boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
         return line.setOut(shell.out())

@@ -1,6 +1,7 @@
 package dev.likewise.simulations;
 
 import dev.likewise.cli.ErrorReport;
+import dev.likewise.simulations.bench.BenchCommand;
 import dev.likewise.simulations.chaos.ChaosCommand;
 import dev.likewise.simulations.sim.SimCommand;
 import java.io.IOException;
@@ -13,11 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ParameterException;
 
-/** Entry point of the commands that test Likewise: {@code sim} and {@code chaos}. */
+/** Entry point of the commands that test Likewise: {@code sim}, {@code chaos} and {@code bench}. */
 @Command(
         name = "likewise",
         description = "Simulates and measures Likewise.",
-        subcommands = {SimCommand.class, ChaosCommand.class})
+        subcommands = {SimCommand.class, ChaosCommand.class, BenchCommand.class})
 public final class Main {
     private static final int FAILED = 70;
 

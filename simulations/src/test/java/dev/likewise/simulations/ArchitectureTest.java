@@ -69,6 +69,8 @@ class ArchitectureTest {
     static final ArchRule ONLY_THE_STORE_NAMES_ROCKSDB = noClasses()
             .that()
             .resideOutsideOfPackage("dev.likewise.node.store..")
+            .and()
+            .doNotHaveFullyQualifiedName("dev.likewise.simulations.bench.RawRocks")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.rocksdb..");
@@ -76,7 +78,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_NODES_SPEAK_NETTY = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.likewise.node..")
+            .resideOutsideOfPackages("dev.likewise.node..", "dev.likewise.simulations.bench..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");

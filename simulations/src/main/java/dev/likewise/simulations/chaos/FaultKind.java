@@ -3,14 +3,12 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.simulations.chaos.Fault.Target;
 import dev.likewise.simulations.chaos.ProcessCluster.Tool;
 import dev.likewise.simulations.chaos.check.Entry.Clocks;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.likewise.simulations.process.Command;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The faults of {@code likewise chaos}, and what each needs from the machine. */
 enum FaultKind {
@@ -91,7 +89,7 @@ enum FaultKind {
     /** What this machine lacks for the fault, and how to get it; empty if it lacks nothing. */
     Optional<String> missing() {
         for (String command : commands) {
-            if (!isInstalled(command)) {
+            if (Command.find(command).isEmpty()) {
                 return Optional.of(command + " (Debian: apt-get install " + PACKAGES.get(command) + ")");
             }
         }
@@ -100,12 +98,5 @@ enum FaultKind {
             return Optional.of("root");
         }
         return Optional.empty();
-    }
-
-    private static boolean isInstalled(String command) {
-        Stream<String> path = Stream.concat(
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(":")), Stream.of("/usr/sbin", "/sbin"));
-        return path.filter(directory -> !directory.isEmpty())
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, command)));
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One {@code likewise} command in a process of its own. Its output goes to a file. */
-final class Child implements AutoCloseable {
+/** One command in a process of its own. Its output goes to a file. */
+public final class Child implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final Process process;
@@ -29,7 +29,7 @@ final class Child implements AutoCloseable {
     }
 
     /**
-     * Starts a command.
+     * Starts a {@code likewise} command from this class path.
      *
      * @param wrapper a command prefix that execs the rest, such as {@code env}; may be empty
      */
@@ -46,6 +46,11 @@ final class Child implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 "dev.likewise.cli.Main"));
         command.addAll(arguments);
+        return start(printed, command);
+    }
+
+    /** Starts any program. */
+    public static Child start(Path printed, List<String> command) {
         try {
             ProcessBuilder.Redirect file = ProcessBuilder.Redirect.appendTo(printed.toFile());
             return new Child(
@@ -64,6 +69,13 @@ final class Child implements AutoCloseable {
         await().atMost(PATIENCE)
                 .failFast(this::requireAlive)
                 .until(() -> printed().lines().filter(line::equals).count() >= times);
+    }
+
+    /** Waits until the output file holds this text. */
+    public void awaitText(String text) {
+        await().atMost(PATIENCE)
+                .failFast(this::requireAlive)
+                .until(() -> printed().contains(text));
     }
 
     private void requireAlive() {
@@ -95,7 +107,7 @@ final class Child implements AutoCloseable {
         Command.run("kill", "-CONT", Long.toString(process.pid()));
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 

@@ -2,14 +2,28 @@ package dev.likewise.simulations.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs the system's tools. */
 public final class Command {
     private static final int SECONDS_MAX = 60;
 
     private Command() {}
+
+    /** Looks for a tool on the path, and among the tools for root. */
+    public static Optional<Path> find(String tool) {
+        String path = System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/sbin";
+        return Stream.of(path.split(":"))
+                .filter(directory -> !directory.isEmpty())
+                .map(directory -> Path.of(directory, tool))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
 
     /**
      * Runs a tool to its end and returns its output.

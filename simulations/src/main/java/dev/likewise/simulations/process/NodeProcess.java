@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
@@ -16,6 +18,8 @@ public final class NodeProcess implements AutoCloseable {
     private static final int PORT_LEAST = 20_000;
     private static final int PORT_LIMIT = 30_000;
     private static final int TRIES = 100;
+    /** A port looks free until its node starts. So no port is given twice. */
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private final Path home;
     private final Path data;
@@ -27,6 +31,7 @@ public final class NodeProcess implements AutoCloseable {
     private final int gossip;
     private final List<String> settings = new ArrayList<>();
     private List<String> wrapper = List.of();
+    private Path launcher;
     private Child child;
     private int starts;
     private volatile boolean closed;
@@ -72,11 +77,13 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** A port below the ephemeral range. Else a node that dials could take the port of a node that starts later. */
-    private static int freePort(String host) {
+    public static int freePort(String host) {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_LIMIT);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(host))) {
-                return socket.getLocalPort();
+                if (GIVEN.add(port)) {
+                    return socket.getLocalPort();
+                }
             } catch (IOException taken) {
                 // Try another port.
             }
@@ -112,7 +119,14 @@ public final class NodeProcess implements AutoCloseable {
         peers.stream()
                 .filter(peer -> peer != this)
                 .forEach(peer -> arguments.add("--peer=" + peer.host + ":" + peer.gossip));
-        child = Child.run(home.resolve(name + ".log"), wrapper, arguments);
+        Path log = home.resolve(name + ".log");
+        if (launcher == null) {
+            child = Child.run(log, wrapper, arguments);
+        } else {
+            arguments.addAll(0, List.of("env", "LIKEWISE_NO_BUILD=1", launcher.toString()));
+            arguments.addAll(0, wrapper);
+            child = Child.start(log, arguments);
+        }
         starts++;
     }
 
@@ -130,6 +144,12 @@ public final class NodeProcess implements AutoCloseable {
     /** Sets a command prefix for all later starts. It must exec the rest, as {@code env} does. */
     public NodeProcess under(String... command) {
         wrapper = List.of(command);
+        return this;
+    }
+
+    /** Uses the launcher of a built checkout for all later starts. So the JVM has the options of production. */
+    public NodeProcess launchedBy(Path script) {
+        launcher = script;
         return this;
     }
 

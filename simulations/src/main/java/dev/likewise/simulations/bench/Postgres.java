@@ -1,0 +1,123 @@
+package dev.likewise.simulations.bench;
+
+import dev.likewise.simulations.process.Child;
+import dev.likewise.simulations.process.Command;
+import dev.likewise.simulations.process.NodeProcess;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A PostgreSQL with synchronous commits. One prepared statement changes a like's row and the post's count. */
+final class Postgres implements Server {
+    static final String LIKE = """
+            WITH added AS (INSERT INTO likes VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING post)
+            INSERT INTO counts SELECT post, 1 FROM added
+            ON CONFLICT (post) DO UPDATE SET n = counts.n + 1 RETURNING n""";
+    static final String UNLIKE = """
+            WITH removed AS (DELETE FROM likes WHERE post = $1 AND liker = $2 RETURNING post)
+            UPDATE counts SET n = n - 1 FROM removed WHERE counts.post = removed.post RETURNING n""";
+    private static final String TABLES = """
+            CREATE TABLE likes (post text, liker text, PRIMARY KEY (post, liker));
+            CREATE TABLE counts (post text PRIMARY KEY, n bigint NOT NULL)""";
+    private static final String COUNTS = """
+            SELECT coalesce(n, 0) FROM unnest('{POSTS}'::text[]) WITH ORDINALITY AS asked (post, place)
+            LEFT JOIN counts USING (post) ORDER BY place""";
+    /** PostgreSQL refuses to run as root. This prefix runs it as the user "nobody". */
+    private static final List<String> AS_NOBODY =
+            List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups");
+
+    private final boolean root = System.getProperty("user.name").equals("root");
+    private final int port = NodeProcess.freePort(HOST);
+    private final Path programs = programs().orElseThrow();
+    private final Child process;
+    private final String version;
+
+    Postgres(Lab lab, int connectionsMax) throws IOException {
+        Path home = lab.directory(name());
+        Path data = home.resolve("data");
+        if (root) {
+            Command.run("chmod", "o+x", home.getParent().toString());
+            Command.run("chown", "nobody", home.toString());
+        }
+        List<String> init = command(
+                "initdb", "--pgdata=" + data, "--username=postgres", "--auth=trust", "--no-locale", "--no-sync");
+        Command.run(init.toArray(String[]::new));
+        Files.writeString(data.resolve("postgresql.auto.conf"), """
+                listen_addresses = '%s'
+                port = %s
+                unix_socket_directories = ''
+                max_connections = %s
+                shared_buffers = 256MB
+                """.formatted(HOST, port, connectionsMax));
+        process = lab.own(() -> Child.start(home.resolve("log"), command("postgres", "-D", data.toString())));
+        process.awaitText("ready to accept connections");
+        query(TABLES);
+        version = query("SHOW server_version").strip();
+    }
+
+    /** The directory of the server's programs. Debian keeps them off the path, in a directory for each version. */
+    static Optional<Path> programs() throws IOException {
+        Optional<Path> onPath = Command.find("initdb");
+        if (onPath.isPresent()) {
+            return Optional.of(onPath.get().toRealPath().getParent());
+        }
+        try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
+            return versions.map(version -> version.resolve("bin"))
+                    .filter(bin -> Files.isExecutable(bin.resolve("initdb")))
+                    .max(Comparator.naturalOrder());
+        } catch (NoSuchFileException notDebian) {
+            return Optional.empty();
+        }
+    }
+
+    private List<String> command(String program, String... arguments) {
+        List<String> command = new ArrayList<>(root ? AS_NOBODY : List.of());
+        command.add(programs.resolve(program).toString());
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private String query(String sql) throws IOException {
+        return Command.run(
+                programs.resolve("psql").toString(), "-XAtc", sql, "postgres://postgres@" + HOST + ":" + port);
+    }
+
+    @Override
+    public String name() {
+        return "postgres";
+    }
+
+    @Override
+    public String about() {
+        return "PostgreSQL " + version + ", synchronous_commit on, shared_buffers 256MB";
+    }
+
+    @Override
+    public Protocol taps() {
+        return Protocol.SQL;
+    }
+
+    @Override
+    public List<InetSocketAddress> addresses(Protocol protocol) {
+        return protocol.wire() == Wire.POSTGRES ? List.of(Server.address(port)) : List.of();
+    }
+
+    @Override
+    public Map<String, Long> pids() {
+        return Map.of(name(), process.pid());
+    }
+
+    @Override
+    public boolean hasCounted(Traffic traffic) throws IOException {
+        String counts = query(COUNTS.replace("POSTS", String.join(",", traffic.posts())));
+        return traffic.explains(0, counts.lines().map(Long::valueOf).toList());
+    }
+}

@@ -1,0 +1,149 @@
+package dev.likewise.simulations.bench;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.util.AsciiString;
+
+/**
+ * Finds the end of an answer, and whether the answer is good. Netty's codecs would make objects of each header, and the
+ * generator would cost as much as the server. So this code knows only the answers to a {@link Protocol}.
+ */
+enum Wire {
+    HTTP {
+        @Override
+        int read(ByteBuf in, Channel channel) {
+            int start = in.readerIndex();
+            if (skipHttp(in) == INCOMPLETE) {
+                return INCOMPLETE;
+            }
+            return has(in, start, "http/1.1 2") || has(in, start, "http/1.1 101") ? 1 : 0;
+        }
+    },
+    /** HTTP, where a good status may still come with rejected lines. */
+    BATCH {
+        @Override
+        int read(ByteBuf in, Channel channel) {
+            int body = skipHttp(in);
+            if (body == INCOMPLETE) {
+                return INCOMPLETE;
+            }
+            return has(in, body, ACCEPTED) ? number(in, body + ACCEPTED.length()) : 0;
+        }
+    },
+    WEB_SOCKET {
+        private static final int PING = 0x89;
+        private static final int PONG = 0x8A;
+        private static final int MASKED = 0x80;
+        private static final int LENGTH_FOLLOWS = 126;
+
+        @Override
+        int read(ByteBuf in, Channel channel) {
+            int start = in.readerIndex();
+            if (in.getByte(start) == 'H') {
+                return HTTP.read(in, channel);
+            }
+            int head = in.isReadable(2) && in.getByte(start + 1) == LENGTH_FOLLOWS ? 4 : 2;
+            if (!in.isReadable(head)) {
+                return INCOMPLETE;
+            }
+            int length = head == 2 ? in.getByte(start + 1) : in.getUnsignedShort(start + 2);
+            if (!in.isReadable(head + length)) {
+                return INCOMPLETE;
+            }
+            in.skipBytes(head + length);
+            if (in.getUnsignedByte(start) == PING) {
+                ByteBuf pong = channel.alloc().buffer().writeByte(PONG).writeByte(MASKED | length);
+                channel.writeAndFlush(pong.writeInt(0).writeBytes(in, start + head, length));
+            }
+            if (has(in, start + head, "{\"type\":\"ack\"")) {
+                return 1;
+            }
+            return has(in, start + head, "{\"type\":\"error\"") ? 0 : NO_ANSWER;
+        }
+    },
+    /** Redis' protocol. Each answer is an integer or an error. */
+    RESP {
+        @Override
+        int read(ByteBuf in, Channel channel) {
+            int length = in.bytesBefore((byte) '\n');
+            if (length < 0) {
+                return INCOMPLETE;
+            }
+            byte type = in.readByte();
+            in.skipBytes(length);
+            return type == ':' ? 1 : 0;
+        }
+    },
+    /** An answer is all messages up to ReadyForQuery (Z). It is good without an ErrorResponse (E). */
+    POSTGRES {
+        @Override
+        int read(ByteBuf in, Channel channel) {
+            boolean good = true;
+            for (int at = in.readerIndex(); at + Integer.BYTES < in.writerIndex(); ) {
+                byte type = in.getByte(at);
+                good &= type != 'E';
+                at += 1 + in.getInt(at + 1);
+                if (type == 'Z' && at <= in.writerIndex()) {
+                    in.readerIndex(at);
+                    return good ? 1 : 0;
+                }
+            }
+            return INCOMPLETE;
+        }
+    };
+
+    /** More bytes must come. Nothing was consumed. */
+    static final int INCOMPLETE = -1;
+    /** The server sent a message that answers no request. */
+    static final int NO_ANSWER = -2;
+
+    private static final String LENGTH = "content-length: ";
+    private static final String ACCEPTED = "{\"accepted\":";
+
+    /**
+     * Consumes one message.
+     *
+     * @param in has at least one byte
+     * @return how many operations the message acknowledges, or {@link #INCOMPLETE}, or {@link #NO_ANSWER}
+     */
+    abstract int read(ByteBuf in, Channel channel);
+
+    /** Consumes a response, and returns the index of its body. */
+    private static int skipHttp(ByteBuf in) {
+        int length = 0;
+        for (int line = in.readerIndex(); ; ) {
+            int next = in.indexOf(line, in.writerIndex(), (byte) '\n') + 1;
+            if (next == 0 || next + length > in.writerIndex()) {
+                return INCOMPLETE;
+            }
+            if (next - line == 2) {
+                in.readerIndex(next + length);
+                return next;
+            }
+            if (has(in, line, LENGTH)) {
+                length = number(in, line + LENGTH.length());
+            }
+            line = next;
+        }
+    }
+
+    private static boolean has(ByteBuf in, int at, String lowerCase) {
+        if (at + lowerCase.length() > in.writerIndex()) {
+            return false;
+        }
+        for (int i = 0; i < lowerCase.length(); i++) {
+            if (AsciiString.toLowerCase((char) in.getByte(at + i)) != lowerCase.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int number(ByteBuf in, int from) {
+        int value = 0;
+        for (int at = from; Character.isDigit(in.getByte(at)); at++) {
+            value = 10 * value + in.getByte(at) - '0';
+        }
+        return value;
+    }
+}

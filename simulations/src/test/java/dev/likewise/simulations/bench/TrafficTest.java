@@ -1,0 +1,60 @@
+package dev.likewise.simulations.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class TrafficTest {
+    private static final int TAPS = 20_000;
+
+    private final Map<String, Set<Integer>> likers = new HashMap<>();
+    private int unlikes;
+    private int repeats;
+
+    @Test
+    void mixedHasItsUnlikesAndRepeats() {
+        play(Traffic.mixed(10));
+
+        assertThat(100.0 * unlikes / TAPS).isBetween(4.5, 5.5);
+        assertThat(100.0 * repeats / TAPS).isBetween(14.0, 16.0);
+    }
+
+    @Test
+    void skewedGivesNineTenthsToAThousandthOfThePosts() {
+        List<Long> counts = play(Traffic.skewed(2_000));
+
+        assertThat(100.0 * (counts.get(0) + counts.get(1)) / TAPS).isBetween(89.0, 91.0);
+    }
+
+    @Test
+    void eachTapOfFeedAndScrollingChangesALike() {
+        play(Traffic.feedLikes(1_000));
+        play(Traffic.scrolling(3_000));
+
+        assertThat(repeats).isZero();
+    }
+
+    /** Plays taps into plain sets. The traffic must explain their sizes, and must miss one lost like. */
+    private List<Long> play(Traffic traffic) {
+        traffic.posts().forEach(post -> likers.put(post, new HashSet<>()));
+        Traffic.Tap tap = new Traffic.Tap();
+        for (int i = 0; i < TAPS; i++) {
+            traffic.draw(tap);
+            Set<Integer> users = likers.get(Protocol.postId(tap.post));
+            boolean changed = tap.like ? users.add(tap.user) : users.remove(tap.user);
+            unlikes += tap.like ? 0 : 1;
+            repeats += changed ? 0 : 1;
+        }
+        List<Long> counts = traffic.posts().stream()
+                .map(post -> (long) likers.get(post).size())
+                .toList();
+        assertThat(traffic.explains(0, counts)).isTrue();
+        assertThat(traffic.explains(1, List.of(counts.get(1) - 1))).isFalse();
+        return counts;
+    }
+}

@@ -114,14 +114,16 @@ final class Lab implements AutoCloseable {
 
     /**
      * Runs a load without measuring it. A new JVM gets all of {@code --warm-up}, and a third of it for each further
-     * protocol. A peer, the no-op and a protocol that is warm get a thirtieth.
+     * protocol. A peer gets a sixth, in which the generator's own code warms up. All other loads get a thirtieth.
      */
     void warmUp(Server server, Load load) throws IOException {
         Set<String> warm = warmProtocols.computeIfAbsent(server, unused -> new HashSet<>());
-        boolean cold = server instanceof Nodes
-                && !load.protocol().equals(Protocol.NO_OP)
-                && warm.add(load.protocol().name());
-        generator.run(load, plan.warmUp / (!cold ? 30 : warm.size() > 1 ? 3 : 1));
+        int divisor = 30;
+        if (!load.protocol().equals(Protocol.NO_OP) && warm.add(load.protocol().name())) {
+            int forNodes = warm.size() == 1 ? 1 : 3;
+            divisor = server instanceof Nodes ? forNodes : 6;
+        }
+        generator.run(load, plan.warmUp / divisor);
         server.settle();
     }
 

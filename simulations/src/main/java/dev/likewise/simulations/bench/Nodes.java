@@ -10,6 +10,7 @@ import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,9 @@ final class Nodes implements Server {
         this.name = name;
         this.regions = 1 + shape.otherRegions();
         Path launcher = checkout.resolve("likewise").toAbsolutePath();
-        boolean speaksRedis = help(launcher).contains("--redis");
+        // An older checkout would refuse the setting. This page is generated from the settings of its checkout.
+        boolean speaksRedis =
+                Files.readString(checkout.resolve("docs/configuration.md")).contains("| `redis` |");
         Path logs = lab.directory(name);
         for (int i = 0; i < shape.siblings() + shape.otherRegions(); i++) {
             boolean first = i < shape.siblings();
@@ -92,10 +95,6 @@ final class Nodes implements Server {
         settle();
         about = all.get(0).admin().status().value().version() + commit(checkout) + ", " + all.size() + " node(s), "
                 + String.join(" ", flags(processes.get(0), shape));
-    }
-
-    private static String help(Path launcher) throws IOException {
-        return Command.run("env", "LIKEWISE_NO_BUILD=1", "LIKEWISE_JAVA_OPTS=", launcher.toString(), "node", "--help");
     }
 
     private static String commit(Path checkout) {

@@ -44,7 +44,8 @@ class BenchCommandTest {
                 "dev.likewise.simulations.Main",
                 "bench",
                 "--dir=" + data));
-        command.addAll(List.of("batch socket mixed soak --json --seconds=0.3 --rounds=1 --warm-up=1".split(" ")));
+        command.addAll(List.of(
+                "sadd-pipelined batch socket mixed soak --json --seconds=0.3 --rounds=1 --warm-up=1".split(" ")));
         List<ProcessHandle> nodes;
         try (Child bench = Child.start(log, command)) {
             bench.awaitText("running soak");
@@ -57,7 +58,7 @@ class BenchCommandTest {
         assertThat(Files.readString(log)).containsOnlyOnce("started likewise");
         assertThat(Files.readAllLines(log))
                 .filteredOn(line -> line.startsWith("{"))
-                .hasSize(3)
+                .hasSize(4)
                 .allSatisfy(line -> {
                     JsonNode result = mapper.readTree(line);
                     assertThat(result.at("/contenders/likewise/per_second/median")

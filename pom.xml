@@ -40,6 +40,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jedis.version>6.2.0</jedis.version>
     <jackson.version>2.23.0</jackson.version>
     <jctools.version>4.0.6</jctools.version>
     <jmh.version>1.37</jmh.version>
@@ -248,6 +249,19 @@
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
+        <scope>test</scope>
+        <exclusions>
+          <!-- Caffeine brings a newer version. -->
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -123,6 +123,12 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A stock client for the Redis protocol. -->
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Drives a browser. Our own test page would need a protocol, with its own bugs. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

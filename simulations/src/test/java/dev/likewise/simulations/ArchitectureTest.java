@@ -86,7 +86,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule THE_HTTP_SIDE_SEES_ONLY_THE_API = noClasses()
             .that()
-            .resideInAPackage("dev.likewise.node.http..")
+            .resideInAnyPackage("dev.likewise.node.http..", "dev.likewise.node.redis..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("dev.likewise.node.engine..", "dev.likewise.node.store..", "dev.likewise.node.peer..");

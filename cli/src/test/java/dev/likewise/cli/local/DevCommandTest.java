@@ -10,10 +10,12 @@ import dev.likewise.node.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +39,21 @@ class DevCommandTest {
             assertThat(run(toCopy.get(0)).exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run(toCopy.get(1)).exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run(toCopy.get(2) + " --for 0s").exitCode()).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
+    void theRedisPortTakesTheSameLikes() throws IOException {
+        try (RunningCommand dev = new RunningCommand(
+                "dev", "--port", "0", "--redis", "0", "--regions", "us", "--quiet-start", "--json")) {
+            JsonObject node = dev.json().list("nodes").get(0);
+            URI redis = URI.create("redis://" + node.text("redis"));
+            try (Socket socket = new Socket(redis.getHost(), redis.getPort())) {
+                socket.setSoTimeout(30_000);
+                socket.getOutputStream().write("SADD p ann\nQUIT\n".getBytes(StandardCharsets.UTF_8));
+                assertThat(socket.getInputStream()).hasContent(":1\r\n+OK\r\n");
+            }
+            assertThat(run("count p -q --url " + node.text("http")).out()).isEqualTo("1\n");
         }
     }
 

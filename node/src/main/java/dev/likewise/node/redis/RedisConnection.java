@@ -216,9 +216,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
                 handshake.requireAuthenticated();
             }
             if (onlyListens() && verb.kind != Command.Kind.SUBSCRIPTION && !WHILE_SUBSCRIBED.contains(verb)) {
-                throw new RedisError(
-                        "ERR Can't execute '" + verb.label()
-                                + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+                throw new RedisError("ERR Can't execute '" + verb.label()
+                        + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
+                        + " are allowed in this context");
             }
             if (transaction == null || NEVER_QUEUED.contains(verb)) {
                 run(command);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** The channels and patterns of one connection, and its unsent counts. Runs on the event loop, unless a method says otherwise. */
+/** The channels and patterns of one connection, and its unsent counts. Runs on the event loop by default. */
 final class Subscriber {
     /** A client that is more counts behind is disconnected. */
     private static final int BACKLOG_MAX = 2 * Publisher.CHANGED_POSTS_MAX;

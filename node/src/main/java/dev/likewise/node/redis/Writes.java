@@ -171,7 +171,7 @@ final class Writes {
             write.error = write.error == null ? error : write.error;
         }
 
-        /** The engine answers all taps of one sync in one task. Their replies leave in one packet after the last tap. */
+        /** The engine answers all taps of one sync in one task. Their replies leave together, after the last tap. */
         private void leftEngine() {
             if (--inEngine == 0) {
                 connection.advance();

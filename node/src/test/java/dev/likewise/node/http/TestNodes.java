@@ -71,9 +71,14 @@ final class TestNodes {
 
     /** That believes tokens, and takes scopes for all there are. */
     static RunningNode withTokens() {
+        return withTokens(Timeouts.DEFAULT);
+    }
+
+    static RunningNode withTokens(Timeouts timeouts) {
         JwtSettings jwt =
                 new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
-        return with(new AuthSettings(Optional.of(jwt), LikersVisibility.SCOPE, Optional.empty()), RateSettings.OFF);
+        return new RunningNode(TestSettings.with(
+                new AuthSettings(Optional.of(jwt), LikersVisibility.SCOPE, Optional.empty()), timeouts));
     }
 
     /** Whose admin port asks for a token. */

@@ -51,10 +51,14 @@ final class TestSettings {
     }
 
     static HttpSettings with(AuthSettings auth, RateSettings rates) {
-        return with(auth, rates, QUICK);
+        return with(auth, rates, QUICK, Timeouts.DEFAULT);
     }
 
-    private static HttpSettings with(AuthSettings auth, RateSettings rates, LiveSettings live) {
+    static HttpSettings with(AuthSettings auth, Timeouts timeouts) {
+        return with(auth, RateSettings.OFF, QUICK, timeouts);
+    }
+
+    private static HttpSettings with(AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts) {
         HttpSettings usual = usual();
         return new HttpSettings(
                 FREE,
@@ -63,7 +67,7 @@ final class TestSettings {
                 Optional.empty(),
                 List.of(),
                 usual.limits(),
-                usual.timeouts(),
+                timeouts,
                 2,
                 2,
                 64,
@@ -101,7 +105,7 @@ final class TestSettings {
 
     /** As usual, but for how counts are pushed. */
     static HttpSettings with(LiveSettings live) {
-        return with(AuthSettings.NONE, RateSettings.OFF, live);
+        return with(AuthSettings.NONE, RateSettings.OFF, live, Timeouts.DEFAULT);
     }
 
     static HttpSettings with(Limits limits, Timeouts timeouts, List<String> corsOrigins) {

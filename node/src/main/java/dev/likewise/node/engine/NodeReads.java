@@ -15,6 +15,8 @@ import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.SubjectColumns;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoredRegister;
@@ -33,6 +35,9 @@ import java.util.stream.IntStream;
  * views show as durable. Safe for all threads.
  */
 final class NodeReads implements Reads, EventLog {
+    /** How many more subjects each miss loads. A million posts are in memory after 8,000 misses. */
+    private static final int READ_AHEAD_SUBJECTS = 128;
+
     private final ReplicaId self;
     private final ShardPlacement placement;
     private final StoreRecovery recovery;
@@ -71,6 +76,7 @@ final class NodeReads implements Reads, EventLog {
             PnVector columns = counts.getIfPresent(now.number(), shard, subject);
             if (columns == null) {
                 columns = counts.get(now.number(), shard, subject, () -> load(now, shard, subject));
+                counts.readAhead(now.number(), shard, after -> columnsAfter(now, shard, after));
             } else {
                 counters.countHits.increment();
             }
@@ -95,6 +101,14 @@ final class NodeReads implements Reads, EventLog {
             sum = PnVector.sum(sum, columns);
         }
         return sum;
+    }
+
+    private static List<SubjectColumns> columnsAfter(Generation now, int shard, Optional<Subject> after) {
+        return now.read(store -> {
+            try (ShardMoment moment = store.shard(shard).moment()) {
+                return moment.columns(after, READ_AHEAD_SUBJECTS);
+            }
+        });
     }
 
     private PnVector load(Generation now, int shard, Subject subject) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The columns of subjects as readers see them, by shard; bounded in memory. Safe for all threads.
@@ -25,16 +24,11 @@ import java.util.stream.Stream;
  * published, so a reader never sees a count go back.
  */
 final class PublishedCounts {
-    /** Far more than there are read threads, so that loads of different subjects seldom wait for each other. */
-    private static final int LOAD_LOCKS = 1024;
-
     private record EarlyKey(int generation, int shard, Subject subject) {}
 
     private final long shardBytesMax;
     private final AtomicReferenceArray<ColumnsCache> caches;
     private final Map<EarlyKey, PnVector> early = new ConcurrentHashMap<>();
-    private final Object[] loadLocks =
-            Stream.generate(Object::new).limit(LOAD_LOCKS).toArray();
 
     /**
      * @param shards the number of shards
@@ -81,10 +75,12 @@ final class PublishedCounts {
     /** The columns from memory, or from {@code load}; blocks for the load. */
     PnVector get(int generation, int shard, Subject subject, Supplier<PnVector> load) {
         PnVector ahead = early(generation, shard, subject);
-        // Loads of one subject take turns. Otherwise the cache could keep older columns than another load has shown.
-        synchronized (loadLocks[Math.floorMod(subject.hashCode(), LOAD_LOCKS)]) {
-            return PnVector.merge(caches.get(shard).get(generation, subject, load), ahead);
-        }
+        return PnVector.merge(caches.get(shard).get(generation, subject, load), ahead);
+    }
+
+    /** See {@link ColumnsCache#readAhead}. */
+    void readAhead(int generation, int shard, ColumnsCache.Pages pages) {
+        caches.get(shard).readAhead(generation, pages);
     }
 
     /** The columns from memory, or null if they are not there. Never blocks. */

@@ -6,6 +6,8 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.replication.store.ShardMoment.SubjectColumns;
+import dev.likewise.replication.store.StoreException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class ColumnsCacheTest {
     private static final Subject POST = Subject.post("post");
+    private static final List<SubjectColumns> PAGE = List.of(new SubjectColumns(POST, likes(1)));
+    private static final ColumnsCache.Pages ONE_POST = last -> last.isEmpty() ? PAGE : List.of();
 
     private final ColumnsCache oneBucket = new ColumnsCache(0);
 
@@ -50,7 +54,7 @@ class ColumnsCacheTest {
     void aSlowLoadIsNotKeptAfterNewerColumnsCameAndWent() {
         oneBucket.get(1, POST, () -> {
             oneBucket.put(1, POST, likes(2));
-            IntStream.range(0, 100).forEach(i -> oneBucket.put(1, Subject.post("p" + i), likes(1)));
+            overflow();
             return likes(1);
         });
 
@@ -66,6 +70,69 @@ class ColumnsCacheTest {
         posts.forEach(post -> cache.put(1, post, likes(1_000)));
 
         assertThat(posts).allMatch(post -> likes(1_000).equals(cache.get(1, post)));
+    }
+
+    @Test
+    void knowsThatAPostHasNoLikesOnlyAfterTheLastPageOfTheSameGeneration() {
+        Subject unliked = Subject.post("unliked");
+        oneBucket.readAhead(1, ONE_POST);
+        assertThat(oneBucket.get(1, POST)).isEqualTo(likes(1));
+        assertThat(oneBucket.get(1, unliked)).isNull();
+
+        oneBucket.readAhead(1, ONE_POST);
+        assertThat(oneBucket.get(1, unliked)).isEqualTo(PnVector.EMPTY);
+        assertThat(oneBucket.get(2, POST)).isNull();
+
+        oneBucket.readAhead(2, ONE_POST);
+        assertThat(oneBucket.get(2, POST)).isEqualTo(likes(1));
+    }
+
+    @Test
+    void aDroppedPostIsNotTakenForOneWithoutLikes() {
+        oneBucket.readAhead(1, ONE_POST);
+        oneBucket.readAhead(1, ONE_POST);
+
+        overflow();
+        oneBucket.put(1, Subject.post("p99"), likes(2));
+
+        assertThat(oneBucket.get(1, POST)).isNull();
+        oneBucket.get(1, POST, () -> likes(1));
+        assertThat(oneBucket.get(1, POST)).isEqualTo(likes(1));
+    }
+
+    @Test
+    void anOldPageReplacesNoNewerColumns() {
+        oneBucket.put(1, POST, likes(2));
+        oneBucket.readAhead(1, last -> PAGE);
+        assertThat(oneBucket.get(1, POST)).isEqualTo(likes(2));
+
+        overflow();
+        oneBucket.readAhead(1, last -> PAGE);
+        assertThat(oneBucket.get(1, POST)).isNull();
+    }
+
+    @Test
+    void aFullCacheStopsReadingAhead() {
+        overflow();
+        oneBucket.readAhead(1, last -> PAGE);
+        oneBucket.readAhead(1, last -> PAGE);
+
+        oneBucket.readAhead(1, last -> {
+            throw new AssertionError("one more page was read");
+        });
+    }
+
+    @Test
+    void aPageThatCannotBeReadLeavesItsPostsUnknown() {
+        oneBucket.readAhead(1, last -> {
+            throw new StoreException("damaged", null);
+        });
+
+        assertThat(oneBucket.get(1, POST)).isNull();
+    }
+
+    private void overflow() {
+        IntStream.range(0, 100).forEach(i -> oneBucket.put(1, Subject.post("p" + i), likes(1)));
     }
 
     private static PnVector columns(SplittableRandom random, int count) {

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** A client that says exactly what it is told to, however wrong. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 20_000;
 
     private static final String EVENTS = "text/event-stream";
@@ -22,7 +22,7 @@ final class RawClient implements AutoCloseable {
     /** Of a body in chunks, what was read beyond the last event. */
     private final StringBuilder unread = new StringBuilder();
 
-    RawClient(InetSocketAddress address) {
+    public RawClient(InetSocketAddress address) {
         this(connected(address));
     }
 
@@ -50,7 +50,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** One answer; header names in lower case. */
-    record Answer(int status, Map<String, String> headers, String body) {
+    public record Answer(int status, Map<String, String> headers, String body) {
         String header(String name) {
             return headers.get(name.toLowerCase(Locale.ROOT));
         }
@@ -61,7 +61,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    RawClient send(String latin1) {
+    public RawClient send(String latin1) {
         return send(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -76,7 +76,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Sends a request without a body; lines are header fields. */
-    RawClient request(String method, String target, String... lines) {
+    public RawClient request(String method, String target, String... lines) {
         StringBuilder text = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
         for (String line : lines) {
             text.append(line).append("\r\n");
@@ -95,7 +95,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** The next answer, with its body. */
-    Answer answer() {
+    public Answer answer() {
         return answer(true);
     }
 
@@ -179,7 +179,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** The next bytes, however they come. */
-    byte[] bytes(int length) {
+    public byte[] bytes(int length) {
         try {
             byte[] bytes = socket.getInputStream().readNBytes(length);
             if (bytes.length < length) {

@@ -1,0 +1,28 @@
+package dev.likewise.node.cost;
+
+import java.util.List;
+
+/** The most that one tap, or one page, may cost. See "Costs" in {@code docs/testing.md}. */
+final class CostLimits {
+    /** Lower a limit when a cost is gone. Raise a limit only in a commit that says why. */
+    private static final String TABLE = """
+            workload   bytes   reads   rows    syncs   calls   wake-ups
+            single     24000   0       5       1       15      4
+            batch      3600    0       2.01    0.003   0.05    0.015
+            pipeline   3400    0       2.2     0.063   0.8     0.25
+            page       22000   1       0       0       4       1
+            """;
+
+    private static final List<List<String>> CELLS =
+            TABLE.lines().map(line -> List.of(line.split(" +"))).toList();
+
+    static final List<String> COUNTS = CELLS.get(0).stream().skip(1).toList();
+    static final List<String> WORKLOADS =
+            CELLS.stream().skip(1).map(row -> row.get(0)).toList();
+
+    private CostLimits() {}
+
+    static double of(String workload, String count) {
+        return Double.parseDouble(CELLS.get(1 + WORKLOADS.indexOf(workload)).get(1 + COUNTS.indexOf(count)));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.likewise.node.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A tap costs no more than its {@link CostLimits}. See "Costs" in {@code docs/testing.md}. */
+class CostsTest {
+    private static final Path STRACE = Path.of("/usr/bin/strace");
+    private static final Properties MEASURED = new Properties();
+
+    @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    static void measure(@TempDir Path dir) throws Exception {
+        if (!"true".equals(System.getenv("CI"))) {
+            assumeThat(STRACE).as("strace, which counts the system calls").isExecutable();
+        }
+        Path log = dir.resolve("log");
+        Process process = new ProcessBuilder(
+                        STRACE.toString(),
+                        "--follow-forks",
+                        "--output=" + dir.resolve(Workloads.TRACE),
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        // The optimising compiler removes allocations, at a moment that differs from run to run.
+                        "-XX:TieredStopAtLevel=1",
+                        // The number of threads and the size of references must not depend on the machine.
+                        "-XX:ActiveProcessorCount=2",
+                        "-Xmx256m",
+                        "-XX:+UseSerialGC",
+                        "-Dio.netty.leakDetection.level=disabled",
+                        "-Djava.library.path=" + System.getProperty("java.library.path"),
+                        "--class-path=" + System.getProperty("java.class.path"),
+                        Workloads.class.getName(),
+                        dir.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor()).as("the exit code of the workloads").isZero();
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+            System.out.print(Files.readString(log));
+        }
+        try (InputStream costs = Files.newInputStream(dir.resolve(Workloads.COSTS))) {
+            MEASURED.load(costs);
+        }
+    }
+
+    @Test
+    void noCountIsAboveItsLimit() {
+        assertThat(CostLimits.WORKLOADS.stream().flatMap(workload -> aboveLimits(workload, workload).stream()))
+                .isEmpty();
+    }
+
+    /** The wasteful tap does all its work three times, and reads the store. This shows that no meter is blind. */
+    @Test
+    void aWastefulTapBreaksEachLimitOfASingleTap() {
+        assertThat(aboveLimits("wasteful", "single")).hasSameSizeAs(CostLimits.COUNTS);
+    }
+
+    /** Prints all counts of a workload, and returns those that are above their limits. */
+    private static List<String> aboveLimits(String workload, String limitsOf) {
+        List<String> above = new ArrayList<>();
+        for (String count : CostLimits.COUNTS) {
+            double limit = CostLimits.of(limitsOf, count);
+            double measured = Double.parseDouble(MEASURED.getProperty(workload + "." + count));
+            String line = String.format(Locale.ROOT, "%-9s %-9s %10.3f (limit: %s)", workload, count, measured, limit);
+            System.out.println(line);
+            if (measured > limit) {
+                above.add(line);
+            }
+        }
+        return above;
+    }
+}

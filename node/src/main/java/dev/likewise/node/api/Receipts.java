@@ -12,4 +12,9 @@ public interface Receipts {
      * @throws dev.likewise.replication.store.StoreException if the store cannot tell
      */
     Optional<Receipt> find(String user, ReceiptKey key);
+
+    /** Whether memory alone shows that there is no such receipt. Never blocks, never throws. */
+    default boolean isSurelyAbsent(String user, ReceiptKey key) {
+        return false;
+    }
 }

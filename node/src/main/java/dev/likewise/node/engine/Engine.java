@@ -24,11 +24,11 @@ import dev.likewise.replication.replica.Outcome.Fault;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.NodeStore;
-import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +132,26 @@ public final class Engine implements Taps {
         return offer(tap) ? Accepted.TAKEN : Accepted.OVERLOADED;
     }
 
+    @Override
+    public int submit(List<? extends PendingTap> taps) {
+        if (refusals.forTaps().isPresent()) {
+            return 0;
+        }
+        Map<Writer, List<Mailbox.ShardInput>> groups = new HashMap<>();
+        int taken = 0;
+        for (PendingTap tap : taps) {
+            int shard = placement.shardOf(tap.key());
+            if (!reserve(shard)) {
+                break;
+            }
+            groups.computeIfAbsent(writerOf(shard), writer -> new ArrayList<>())
+                    .add(new Mailbox.ShardInput(shard, tap));
+            taken++;
+        }
+        groups.forEach(Writer::putTaps);
+        return taken;
+    }
+
     /** Takes a recovered tap, even while other taps are refused; false if there is no room. */
     public boolean takeAgain(PendingTap tap) {
         return offer(tap);
@@ -139,14 +159,18 @@ public final class Engine implements Taps {
 
     private boolean offer(PendingTap tap) {
         int shard = placement.shardOf(tap.key());
-        // Count the tap before it can be answered, see EngineCounters.allAnswered.
-        counters.tapsTaken.increment();
-        if (!writerOf(shard).offerTap(shard, tap)) {
-            counters.tapsTaken.decrement();
-            counters.tapsShed.increment();
+        if (!reserve(shard)) {
             return false;
         }
+        writerOf(shard).putTaps(List.of(new Mailbox.ShardInput(shard, tap)));
         return true;
+    }
+
+    /** Counts the tap before it can be answered, see {@link EngineCounters#allAnswered}. */
+    private boolean reserve(int shard) {
+        boolean hasRoom = writerOf(shard).reserveTap();
+        (hasRoom ? counters.tapsTaken : counters.tapsShed).increment();
+        return hasRoom;
     }
 
     private Writer writerOf(int shard) {
@@ -155,7 +179,12 @@ public final class Engine implements Taps {
 
     @Override
     public boolean isBusy() {
-        return writers.stream().anyMatch(Writer::isBusy);
+        for (Writer writer : writers) {
+            if (writer.isBusy()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -432,13 +461,7 @@ public final class Engine implements Taps {
     }
 
     public Receipts receipts() {
-        return (user, key) -> {
-            Generation now = recovery.current();
-            Optional<Receipt> found = now.read(store -> store.receipt(user, key));
-            // After a failure, the receipt may be written but not durable.
-            now.requireWorking();
-            return found;
-        };
+        return reads;
     }
 
     /**

@@ -23,6 +23,11 @@ public interface EngineStore extends NodeStore {
     /** A committed receipt, durable or not. May block, and fails like the methods of {@link ShardReader}. */
     Optional<Receipt> receipt(String user, ReceiptKey key);
 
+    /** Whether memory alone shows that there is no such receipt. Never waits for the disk. */
+    default boolean lacksReceipt(String user, ReceiptKey key) {
+        return false;
+    }
+
     /**
      * Up to {@code limit} committed receipts of one day, and the place of the next page. Blocks.
      *

@@ -1,13 +1,15 @@
 package dev.likewise.node.engine;
 
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jctools.queues.MessagePassingQueue;
 import org.jctools.queues.varhandle.MpscUnboundedVarHandleArrayQueue;
-import org.jctools.queues.varhandle.MpscVarHandleArrayQueue;
 
 /**
  * The inputs that wait for one writer. Many threads put, one takes.
@@ -21,51 +23,56 @@ final class Mailbox {
     private static final int CHUNK = 1_024;
     private static final int URGENT_CHUNK = 64;
 
-    private final MessagePassingQueue<ShardInput> taps;
+    private final MessagePassingQueue<List<ShardInput>> tapGroups = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
     private final MessagePassingQueue<ShardInput> fromPeers = new MpscUnboundedVarHandleArrayQueue<>(CHUNK);
     private final MessagePassingQueue<ShardInput> urgent = new MpscUnboundedVarHandleArrayQueue<>(URGENT_CHUNK);
+    private final AtomicInteger taps = new AtomicInteger();
     private final AtomicLong recordBytes = new AtomicLong();
     private final Wakeup wakeup;
     private final int capacity;
+    private final ReplicaId self;
 
     /**
      * @param capacity how many taps may wait
      * @param wakeup rung after each input
      */
-    Mailbox(int capacity, Wakeup wakeup) {
-        this.taps = new MpscVarHandleArrayQueue<>(Math.max(2, capacity));
+    Mailbox(ReplicaId self, int capacity, Wakeup wakeup) {
+        this.self = self;
         this.capacity = capacity;
         this.wakeup = wakeup;
     }
 
-    /** Adds a tap; false if there is no room. Any thread; never blocks. */
-    boolean offerTap(ShardInput tap) {
-        if (taps.size() >= capacity || !taps.offer(tap)) {
-            return false;
-        }
+    /** Reserves room for one tap; false if there is none. Any thread; never blocks. */
+    boolean reserveTap() {
+        return taps.getAndUpdate(count -> Math.min(capacity, count + 1)) < capacity;
+    }
+
+    /** Adds taps whose room is reserved. One step takes all of them. Any thread; never blocks. */
+    void putTaps(List<ShardInput> group) {
+        tapGroups.offer(group);
         wakeup.ring();
-        return true;
     }
 
     /** Adds an input that is not a tap; there is always room. Any thread; never blocks. */
     void put(ShardInput next) {
-        add(next.isCountLane() ? urgent : fromPeers, next);
-    }
-
-    /** As {@link #put}, ahead of other inputs from peers. */
-    void putUrgent(ShardInput next) {
-        add(urgent, next);
-    }
-
-    private void add(MessagePassingQueue<ShardInput> queue, ShardInput next) {
         recordBytes.addAndGet(next.recordBytes());
-        queue.offer(next);
+        (next.isUrgentAt(self) ? urgent : fromPeers).offer(next);
         wakeup.ring();
     }
 
-    /** Takes at most {@code limit} taps and returns their number. Only the writer uses this. */
+    /** Takes whole groups until it has {@code limit} taps, and returns their number. Only the writer uses this. */
     int drainTaps(Consumer<ShardInput> taker, int limit) {
-        return taps.drain(taker::accept, limit);
+        int taken = 0;
+        while (taken < limit) {
+            List<ShardInput> group = tapGroups.poll();
+            if (group == null) {
+                break;
+            }
+            group.forEach(taker);
+            taken += group.size();
+        }
+        taps.addAndGet(-taken);
+        return taken;
     }
 
     /**
@@ -106,23 +113,27 @@ final class Mailbox {
 
     /** Whether only inputs for {@link #drainFromPeers} wait. */
     boolean hasOnlyRecords() {
-        return taps.isEmpty() && urgent.isEmpty();
+        return tapGroups.isEmpty() && urgent.isEmpty();
     }
 
     /** About how many taps wait. */
     int taps() {
-        return taps.size();
+        return taps.get();
     }
 
     /** About how many inputs wait. */
     int size() {
-        return taps.size() + fromPeers.size() + urgent.size();
+        return taps.get() + fromPeers.size() + urgent.size();
     }
 
     /** An input on its way to a shard. */
     record ShardInput(int shard, Input input) {
-        boolean isCountLane() {
-            return input instanceof Input.Received received && received.message() instanceof Message.CountLane;
+        /** Clients wait for counts and for a sibling's own records. So these overtake a backlog from other regions. */
+        boolean isUrgentAt(ReplicaId self) {
+            return input instanceof Input.Received received
+                    && (received.message() instanceof Message.CountLane
+                            || (received.message() instanceof Message.Records records
+                                    && records.origin().isSiblingOf(self)));
         }
 
         /** The size of its records or chunk; an estimate for count lane messages. */

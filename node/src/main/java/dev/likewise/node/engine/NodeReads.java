@@ -10,15 +10,19 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.Receipts;
 import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.ShardMoment.SubjectColumns;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -34,7 +38,7 @@ import java.util.stream.IntStream;
  * Reads counts from memory first, and registers from the store. Reads the own log up to the end that the published
  * views show as durable. Safe for all threads.
  */
-final class NodeReads implements Reads, EventLog {
+final class NodeReads implements Reads, EventLog, Receipts {
     /** How many more subjects each miss loads. A million posts are in memory after 8,000 misses. */
     private static final int READ_AHEAD_SUBJECTS = 128;
 
@@ -188,5 +192,25 @@ final class NodeReads implements Reads, EventLog {
                     recovery.current().read(store -> store.shard(one).state().derived()));
         }
         return retired;
+    }
+
+    @Override
+    public Optional<Receipt> find(String user, ReceiptKey key) {
+        Generation now = recovery.current();
+        Optional<Receipt> found = now.read(store -> store.receipt(user, key));
+        // After a failure, the receipt may be written but not durable.
+        now.requireWorking();
+        return found;
+    }
+
+    @Override
+    public boolean isSurelyAbsent(String user, ReceiptKey key) {
+        Generation now = recovery.current();
+        try {
+            // After a failure, the next generation may find a receipt in the WAL that this one never showed.
+            return now.read(store -> store.lacksReceipt(user, key)) && !now.failed();
+        } catch (StoreException unknown) {
+            return false;
+        }
     }
 }

@@ -49,7 +49,9 @@ final class PostHeat implements HotPosts {
     }
 
     private static boolean isTap(Reply reply) {
-        return reply.result().kind() != TapResult.Kind.CLOCK_REFUSED
+        return reply.tap().writes()
+                && reply.result().kind() != TapResult.Kind.FENCED
+                && reply.result().kind() != TapResult.Kind.CLOCK_REFUSED
                 && reply.tap().key().subject().relation() == Relation.LIKE;
     }
 

@@ -9,7 +9,6 @@ import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.replication.driver.CommittedStep;
 import dev.likewise.replication.driver.ReplicaDriver;
 import dev.likewise.replication.replica.Input;
-import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Stepper;
@@ -79,36 +78,30 @@ final class Writer implements Runnable {
     Writer(Context context, List<Integer> shards) {
         this.context = context;
         this.driver = new ReplicaDriver(shards, context.replicas());
-        this.mailbox = new Mailbox(context.settings().mailboxTaps(), wakeup);
+        this.mailbox = new Mailbox(context.self(), context.settings().mailboxTaps(), wakeup);
         this.backlog = new Semaphore(context.settings().syncBacklogSteps());
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
         this.pace = new CatchUpPace(context.settings().catchUpPercent());
     }
 
-    /** Adds a tap; false if there is no room. Any thread; never blocks. */
-    boolean offerTap(int shard, Input.Tap tap) {
-        if (!mailbox.offerTap(new ShardInput(shard, tap))) {
-            return false;
-        }
+    /** See {@link Mailbox#reserveTap}. */
+    boolean reserveTap() {
+        return mailbox.reserveTap();
+    }
+
+    /** See {@link Mailbox#putTaps}. */
+    void putTaps(List<ShardInput> group) {
+        mailbox.putTaps(group);
         if (closed) {
-            // The writer may have ended just before this tap came, so that only this thread can answer it.
+            // The writer may have ended just before these taps came, so that only this thread can answer them.
             failLeftovers();
         }
-        return true;
     }
 
     /** Adds an input that is not a tap. Any thread; never blocks. */
     void put(int shard, Input input) {
-        // A client waits for a sibling's own records. So they pass a backlog from other regions.
-        boolean awaited = input instanceof Input.Received received
-                && received.message() instanceof Message.Records records
-                && records.origin().isSiblingOf(context.self());
-        if (awaited) {
-            mailbox.putUrgent(new ShardInput(shard, input));
-        } else {
-            mailbox.put(new ShardInput(shard, input));
-        }
+        mailbox.put(new ShardInput(shard, input));
     }
 
     /** Whether the taps' part of the mailbox is more than half full. */

@@ -45,8 +45,13 @@ final class BatchWriter {
 
     /** Adds a row with the key in {@link #key} and the value in {@link #value}. */
     void put(Family family) {
+        put(family, value);
+    }
+
+    /** Adds a row with the key in {@link #key} and the value in another buffer. */
+    void put(Family family, ByteWriter bytes) {
         row(PUT, family);
-        out.varint(value.size()).raw(value);
+        out.varint(bytes.size()).raw(bytes);
     }
 
     /** Adds a row with the key in {@link #key} and the given value. */

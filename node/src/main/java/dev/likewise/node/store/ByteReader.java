@@ -68,6 +68,17 @@ final class ByteReader {
         return n;
     }
 
+    byte[] raw(int length) {
+        require(length);
+        byte[] raw = new byte[length];
+        bytes.get(raw);
+        return raw;
+    }
+
+    boolean hasMore() {
+        return bytes.hasRemaining();
+    }
+
     String text() {
         return utf8(count());
     }

@@ -8,7 +8,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.Commit;
-import dev.likewise.replication.store.Commit.MemberRowWrite;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.Receipt;
@@ -23,8 +22,10 @@ final class CommitEncoder {
 
     private final BatchWriter batch;
     private final ReplicaTable.ForBatch numbers;
+    private final MemberLists.Note note;
 
-    CommitEncoder(BatchWriter batch, ReplicaTable replicas) {
+    CommitEncoder(BatchWriter batch, ReplicaTable replicas, MemberLists.Note note) {
+        this.note = note;
         this.batch = batch;
         this.numbers = replicas.new ForBatch();
     }
@@ -32,8 +33,9 @@ final class CommitEncoder {
     void add(Commit commit) {
         int shard = commit.shard();
         commit.registers().forEach(write -> addRegister(shard, write));
-        // Explicit rows come after the rows derived from registers, because the later entry of a batch wins.
-        commit.memberRows().forEach(this::addMemberRow);
+        // Explicit rows come after the rows derived from registers, because the later change wins.
+        commit.memberRows()
+                .forEach(write -> note.add(write.row().key(), write.row().time(), write.there()));
         commit.columns().forEach((subject, columns) -> addColumns(shard, subject, columns));
         commit.records().forEach(record -> addRecord(shard, record));
         commit.trims().forEach((origin, last) -> trim(shard, origin, last));
@@ -64,21 +66,10 @@ final class CommitEncoder {
         HybridTimestamp entered = after.since();
         boolean stays = before.present() && after.present() && left.equals(entered);
         if (before.present() && !stays) {
-            Keys.member(batch.key(), key, left);
-            batch.delete(Family.MEMBERS);
+            note.add(key, left, false);
         }
         if (after.present() && !stays) {
-            Keys.member(batch.key(), key, entered);
-            batch.put(Family.MEMBERS, NO_VALUE);
-        }
-    }
-
-    private void addMemberRow(MemberRowWrite write) {
-        Keys.member(batch.key(), write.row().key(), write.row().time());
-        if (write.there()) {
-            batch.put(Family.MEMBERS, NO_VALUE);
-        } else {
-            batch.delete(Family.MEMBERS);
+            note.add(key, entered, true);
         }
     }
 
@@ -141,8 +132,9 @@ final class CommitEncoder {
         }
     }
 
-    /** The whole batch, with the replica numbers that are not written yet. */
+    /** The whole batch, with the note and the replica numbers that are not written yet. */
     byte[] toBytes() {
+        note.addTo(batch);
         for (ReplicaTable.Entry entry : numbers.unwritten()) {
             Keys.replica(batch.key(), entry.number());
             batch.value().text(entry.id().toString());

@@ -264,6 +264,12 @@ final class Database implements Wal, AutoCloseable {
             }
         }
 
+        /** As {@link Database#requireOpen}, for this pin. */
+        void requireOpen() {
+            enter();
+            guard.leave();
+        }
+
         private void enter() {
             guard.enter();
             if (!open) {

@@ -28,6 +28,7 @@ final class Keys {
     static final byte[] IDENTITY = meta("identity");
     static final byte[] MEMBER_TABLE = meta("members");
     static final byte[] REPLICAS = meta("replica/");
+    static final byte[] NOTES = meta("note/");
 
     /** Sorts after all keys of {@code members}, because UTF-8 never has this byte. */
     static final byte[] BEYOND_MEMBERS = {-1};
@@ -141,6 +142,11 @@ final class Keys {
         return out.raw(REPLICAS).u32(number);
     }
 
+    /** {@code meta}: a note of {@link MemberLists}. */
+    static ByteWriter note(ByteWriter out, long number) {
+        return out.raw(NOTES).u64(number);
+    }
+
     /** {@code meta}: a shard's state. */
     static ByteWriter shardState(ByteWriter out, int shard) {
         return shard(out.raw(SHARDS), shard);
@@ -174,8 +180,8 @@ final class Keys {
         return ByteBuffer.wrap(key).getInt(key.length - Integer.BYTES);
     }
 
-    /** Reads the seq of a key of {@code log}. */
-    static long logSeq(byte[] key) {
+    /** Reads the seq of a key of {@code log}, or the number of a note: the last eight bytes. */
+    static long lastLong(byte[] key) {
         return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
     }
 

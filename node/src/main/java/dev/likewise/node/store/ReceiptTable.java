@@ -89,6 +89,19 @@ final class ReceiptTable {
         return Optional.empty();
     }
 
+    /** Whether the memtables and the cached filters show that no day has this receipt. */
+    boolean isSurelyAbsent(String user, ReceiptKey key) {
+        database.requireOpen();
+        for (int day : days) {
+            Database.Peek peek = database.peek(
+                    Family.RECEIPTS, Keys.receipt(Keys.buffer(), day, user, key).toBytes());
+            if (!peek.isKnown() || peek.value() != null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Up to {@code limit} receipts of one day, beginning at the row with the key {@code from}. */
     ReceiptsPage.Builder page(ByteString from, int limit) {
         ReceiptsPage.Builder page = ReceiptsPage.newBuilder();

@@ -19,7 +19,6 @@ import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 
@@ -35,8 +36,14 @@ import org.rocksdb.RocksDBException;
  * wait or to open the store again.
  */
 public final class RocksNodeStore implements EngineStore {
-    private static final int BYTES_PER_REGISTER = 256;
-    private static final byte[] NO_KEY = {};
+    private static final int BYTES_PER_REGISTER = 128;
+
+    /** Writes the rows of members' lists for all stores of this process. An idle thread ends after a minute. */
+    private static final Executor BEHIND = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "likewise-lists");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     private final DataDirectory directory;
     private final Database database;
@@ -48,6 +55,7 @@ public final class RocksNodeStore implements EngineStore {
     private DiskFaults faults = new DiskFaults();
     private WritePath writes;
     private final ReceiptTable receipts;
+    private final MemberLists lists;
     private final List<RocksShardReader> readers;
     private final Map<Family, Integer> familyNumbers = new EnumMap<>(Family.class);
 
@@ -61,6 +69,7 @@ public final class RocksNodeStore implements EngineStore {
         this.filter = new RegisterFilter(database, options.registerFilterBytes());
         this.writes = new WritePath(database.dir(), database);
         this.receipts = new ReceiptTable(database, replicas, options.receiptTtlMillis());
+        this.lists = new MemberLists(database, this::batch, batch -> writes.write(batch), BEHIND);
         this.readers = IntStream.range(0, identity.placement().shards())
                 .mapToObj(shard -> new RocksShardReader(database, replicas, sparse, filter, shard))
                 .toList();
@@ -186,7 +195,8 @@ public final class RocksNodeStore implements EngineStore {
         }
         int registers =
                 commits.stream().mapToInt(commit -> commit.registers().size()).sum();
-        CommitEncoder encoder = new CommitEncoder(batch(registers * BYTES_PER_REGISTER), replicas);
+        MemberLists.Note note = lists.newNote(registers);
+        CommitEncoder encoder = new CommitEncoder(batch(registers * BYTES_PER_REGISTER), replicas, note);
         for (Commit commit : commits) {
             Objects.checkIndex(commit.shard(), shards());
             encoder.add(commit);
@@ -200,11 +210,17 @@ public final class RocksNodeStore implements EngineStore {
         }
         writes.write(encoder.toBytes());
         encoder.written();
+        lists.written(note);
     }
 
     @Override
     public Optional<Receipt> receipt(String user, ReceiptKey key) {
         return receipts.find(user, key);
+    }
+
+    @Override
+    public boolean lacksReceipt(String user, ReceiptKey key) {
+        return receipts.isSurelyAbsent(user, key);
     }
 
     @Override
@@ -248,26 +264,12 @@ public final class RocksNodeStore implements EngineStore {
 
     @Override
     public List<MemberRow> memberRows(Optional<MemberRow> after, int limit) {
-        return memberRows(after.map(RocksNodeStore::keyAfter).orElse(NO_KEY), Keys.BEYOND_MEMBERS, true, limit);
+        return lists.page(after, limit);
     }
 
     @Override
     public List<MemberRow> memberRows(String member, int relation, Optional<MemberRow> after, int limit) {
-        byte[] list = Keys.memberList(Keys.buffer(), member, relation).toBytes();
-        return memberRows(after.map(RocksNodeStore::keyAfter).orElse(list), Keys.after(list), false, limit);
-    }
-
-    private static byte[] keyAfter(MemberRow row) {
-        return Keys.next(Keys.member(Keys.buffer(), row.key(), row.time()));
-    }
-
-    private List<MemberRow> memberRows(byte[] from, byte[] to, boolean once, int limit) {
-        List<MemberRow> rows = new ArrayList<>();
-        database.scan(Family.MEMBERS, from, to, once, (key, value) -> {
-            rows.add(Family.MEMBERS.decode(key, () -> Keys.member(key)));
-            return rows.size() < limit;
-        });
-        return rows;
+        return lists.page(member, relation, after, limit);
     }
 
     @Override
@@ -370,6 +372,10 @@ public final class RocksNodeStore implements EngineStore {
     /** Aborts scans and waits for other reads and writes. Makes commits durable if the store still takes writes. */
     @Override
     public void close() {
+        if (writes.health() == StoreHealth.WRITABLE) {
+            // Older versions do not know notes. Without any, they can open this store.
+            lists.tryToWriteRows();
+        }
         database.close(writes.health() == StoreHealth.WRITABLE);
     }
 

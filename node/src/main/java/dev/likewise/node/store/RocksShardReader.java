@@ -19,13 +19,14 @@ import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reads one shard: its current rows, or the rows of one {@link #moment}. Only a moment holds native resources. */
 final class RocksShardReader implements ShardReader {
@@ -113,7 +114,7 @@ final class RocksShardReader implements ShardReader {
         List<StoredRecord> records = new ArrayList<>();
         long[] bytes = new long[1];
         database.scan(Family.LOG, from, to, false, (key, value) -> {
-            long seq = Keys.logSeq(key);
+            long seq = Keys.lastLong(key);
             bytes[0] += value.length;
             // Stop at a gap or at the limit. The first record may exceed the limit.
             if (seq != afterSeq + records.size() + 1 || (bytes[0] > maxBytes && !records.isEmpty())) {
@@ -184,7 +185,7 @@ final class RocksShardReader implements ShardReader {
         byte[] to = Keys.after(from);
         long[] first = new long[1];
         database.scan(Family.LOG, from, to, false, (key, value) -> {
-            first[0] = Keys.logSeq(key);
+            first[0] = Keys.lastLong(key);
             return false;
         });
         return first[0] == 0
@@ -235,6 +236,9 @@ final class RocksShardReader implements ShardReader {
     /** Reads this shard from a RocksDB snapshot. */
     private final class RocksMoment implements ShardMoment {
         private final Database.Pin pin;
+
+        /** Made at its first use, because only audits need it. */
+        private Predicate<MemberRow> listed;
 
         RocksMoment(Database.Pin pin) {
             this.pin = pin;
@@ -310,17 +314,11 @@ final class RocksShardReader implements ShardReader {
 
         @Override
         public Set<MemberRow> memberRows(Collection<MemberRow> rows) {
-            Set<MemberRow> found = new HashSet<>();
-            for (MemberRow row : rows) {
-                if (pin.get(
-                                Family.MEMBERS,
-                                Keys.member(Keys.buffer(), row.key(), row.time())
-                                        .toBytes())
-                        != null) {
-                    found.add(row);
-                }
+            pin.requireOpen();
+            if (listed == null) {
+                listed = MemberLists.at(pin);
             }
-            return found;
+            return rows.stream().filter(listed).collect(Collectors.toSet());
         }
 
         @Override

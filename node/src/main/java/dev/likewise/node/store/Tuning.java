@@ -3,6 +3,8 @@ package dev.likewise.node.store;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.store.Database.NativeStack;
 import dev.likewise.node.store.Keys.Family;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -54,7 +56,8 @@ final class Tuning {
     }
 
     ColumnFamilyOptions family(Family family) {
-        ColumnFamilyOptions made = natives.add(new ColumnFamilyOptions())
+        ColumnFamilyOptions made = natives.add(family == Family.MEMBERS ? forSortedWrites() : new ColumnFamilyOptions())
+                .setLevel0FileNumCompactionTrigger(level0Files(family))
                 .setWriteBufferSize(Math.max(options.writeBufferBytes() / 2, 1 << 20))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
@@ -62,6 +65,24 @@ final class Tuning {
         return family.isReadByKey()
                 ? made.setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO).setMemtableWholeKeyFiltering(true)
                 : made;
+    }
+
+    /**
+     * {@link MemberLists} writes its rows in order. So the memtable starts each search at the row before, and not at its
+     * top. The Java API has no setter for this option.
+     */
+    private static ColumnFamilyOptions forSortedWrites() {
+        Properties hint = new Properties();
+        hint.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix.0");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint));
+    }
+
+    /**
+     * How many flushed files start a compaction. The keys of likes are random, so each compaction rewrites the whole
+     * next level, and twice the files halve that work. Reads pay little, because {@link RegisterFilter} answers most.
+     */
+    private static int level0Files(Family family) {
+        return family == Family.EDGES || family == Family.MEMBERS ? 8 : 4;
     }
 
     private BlockBasedTableConfig table() {

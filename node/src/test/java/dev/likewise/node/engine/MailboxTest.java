@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class MailboxTest {
     private static final ReplicaId PEER = ReplicaId.parse("us/us-1/a");
 
-    private final Mailbox mailbox = new Mailbox(3, new Wakeup());
+    private final Mailbox mailbox = new Mailbox(ReplicaId.parse("eu/eu-1/a"), 3, new Wakeup());
     private final List<Input> taken = new ArrayList<>();
 
     @Test
@@ -59,6 +59,26 @@ class MailboxTest {
     }
 
     @Test
+    void aStepNeverSplitsAGroupOfTapsAndFreesItsRoom() {
+        mailbox.reserveTap();
+        mailbox.reserveTap();
+        mailbox.putTaps(List.of(tap(), tap()));
+        offer();
+        assertThat(mailbox.drainTaps(next -> {}, 1)).isEqualTo(2);
+        assertThat(List.of(offer(), offer(), offer())).containsExactly(true, true, false);
+    }
+
+    @Test
+    void theRecordsOfASiblingOvertakeThoseOfOtherRegions() {
+        ReplicaId sibling = ReplicaId.parse("eu/eu-2/a");
+        Input awaited = new Input.Received(sibling, new Message.Records(sibling, 1, List.of(new byte[1])));
+        mailbox.put(records(1));
+        mailbox.put(new ShardInput(0, awaited));
+        mailbox.drainUrgent(next -> taken.add(next.input()), 10, 1_000);
+        assertThat(taken).containsExactly(awaited);
+    }
+
+    @Test
     void neitherKindHasToWaitForTheOther() {
         mailbox.put(records(1));
         offer();
@@ -91,7 +111,15 @@ class MailboxTest {
     }
 
     private boolean offer() {
-        return mailbox.offerTap(new ShardInput(0, new TestTap().like("p", "u")));
+        boolean hasRoom = mailbox.reserveTap();
+        if (hasRoom) {
+            mailbox.putTaps(List.of(tap()));
+        }
+        return hasRoom;
+    }
+
+    private static ShardInput tap() {
+        return new ShardInput(0, new TestTap().like("p", "u"));
     }
 
     private static ShardInput records(int bytes) {

@@ -21,6 +21,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WritePathTest {
@@ -33,6 +35,24 @@ class WritePathTest {
 
             assertThat(node.engine.reads().publishedColumns(Subject.post("p1")).count())
                     .isEqualTo(40);
+        }
+    }
+
+    @Test
+    void tapsThatComeTogetherShareOneCommitAsFarAsThereIsRoom() throws Exception {
+        EngineSettings oneTapAStep = new EngineSettings(1, 50, 1, 100, 1 << 20, 100, 2, 1_000, 1 << 20, 10);
+        try (EngineFixture node = EngineFixture.running(oneTapAStep)) {
+            List<TestTap> taps = Stream.generate(TestTap::new).limit(60).toList();
+            int taken = node.engine.submit(IntStream.range(0, 60)
+                    .mapToObj(i -> taps.get(i).like("p1", "u" + i))
+                    .toList());
+
+            assertThat(taken).isEqualTo(50);
+            EngineFixture.answered(taps.subList(0, taken));
+            assertThat(ownSeq(node)).isOne();
+            assertThat(node.engine.drain(10_000)).isTrue();
+            assertThat(node.engine.submit(List.of(taps.get(taken).like("p1", "late"))))
+                    .isZero();
         }
     }
 

@@ -190,7 +190,7 @@ class GoldenFormatTest {
         assertThat(Keys.columnSubject(golden.get("key columns"))).isEqualTo(KEY.subject());
         assertThat(Keys.lastNumber(golden.get("key columns"))).isEqualTo(2);
         assertThat(Keys.lastNumber(golden.get("key meta replica"))).isEqualTo(258);
-        assertThat(Keys.logSeq(golden.get("key log"))).isEqualTo(300);
+        assertThat(Keys.lastLong(golden.get("key log"))).isEqualTo(300);
         assertThat(Values.readColumn(golden.get("columns"))).isEqualTo(new PnCounter(300, 2));
         assertThat(Values.readShardState(golden.get("meta shard"), GoldenFormatTest::replicaOf))
                 .isEqualTo(STATE);

@@ -92,6 +92,7 @@ class KilledProcessTest {
         int[] registers = {0};
         store.shard(0).forEachRegister((key, stored) -> registers[0]++);
         assertThat(registers[0]).isEqualTo((int) held);
+        assertThat(store.memberRows(Optional.empty(), Integer.MAX_VALUE)).hasSize((int) held);
         for (long n = Math.max(1, held - KEPT); n <= held + 1; n++) {
             assertThat(store.receipt("user-" + n, ReceiptKey.of("key")).isPresent())
                     .as("the receipt of commit %s of %s", n, held)

@@ -63,6 +63,18 @@ class ReceiptsTest {
     }
 
     @Test
+    void memoryNeverDeniesAReceiptOfAnyDayEvenIfOnlyTheDiskHasIt() {
+        keep(receipt("u", "old", TapOutcome.Kind.CHANGED), NOON);
+        keep(receipt("u", "new", TapOutcome.Kind.CHANGED), NOON + DAY);
+        assertThat(store.lacksReceipt("u", ReceiptKey.of("another"))).isTrue();
+        for (int round = 0; round < 2; round++) {
+            assertThat(store.lacksReceipt("u", ReceiptKey.of("old"))).isFalse();
+            assertThat(store.lacksReceipt("u", ReceiptKey.of("new"))).isFalse();
+            reopen();
+        }
+    }
+
+    @Test
     void everyKindIsReadAsItWasWritten() {
         for (TapOutcome.Kind kind : TapOutcome.Kind.values()) {
             keep(receipt("u", kind.name(), kind), NOON);

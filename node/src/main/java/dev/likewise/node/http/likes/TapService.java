@@ -337,7 +337,7 @@ public final class TapService {
         CompletableFuture<Void> other = claims.putIfAbsent(claim, mine);
         if (other == null) {
             Reply releasing = new Releasing(reply, () -> release(claim, mine));
-            releasing.guard(() -> pool.run(releasing, () -> takeOnce(tap, releasing)));
+            releasing.guard(() -> takeClaimed(tap, releasing));
             return;
         }
         other.copy()
@@ -351,6 +351,16 @@ public final class TapService {
                             }
                         },
                         reply.executor());
+    }
+
+    /** Nearly all keys are new, and memory can tell that. Such a tap needs no read thread. */
+    private void takeClaimed(TapRequest tap, Reply reply) {
+        if (!tap.strict()
+                && receipts.isSurelyAbsent(tap.user(), tap.receiptKey().orElseThrow())) {
+            submit(new Pending(tap, reply));
+        } else {
+            pool.run(reply, () -> takeOnce(tap, reply));
+        }
     }
 
     /**

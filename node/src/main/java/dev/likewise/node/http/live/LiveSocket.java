@@ -64,6 +64,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private boolean checking;
 
     private int tapsUnderWay;
+    private boolean flushQueued;
     private boolean over;
 
     LiveSocket(LiveHub hub, RateLimits rates, Request request) {
@@ -113,6 +114,18 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private int postsMax() {
         boolean gateway = request.caller().has(GATEWAY_SCOPE);
         return gateway ? hub.settings().gatewayPostsMax() : hub.settings().postsMax();
+    }
+
+    /** The acks of one sync are tasks in a row. The flush queues behind them, so they share one system call. */
+    private void sendSoon(byte[] message) {
+        socket.write(message);
+        if (!flushQueued) {
+            flushQueued = true;
+            executor().execute(() -> {
+                flushQueued = false;
+                socket.flush();
+            });
+        }
     }
 
     private void send(byte[] message) {
@@ -352,7 +365,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             executor().execute(() -> {
                 services.counters().taps().count(Via.SOCKET, like, answer.counted());
                 session = answer.addTo(session);
-                send(SocketMessages.ack(id, answer, SessionToken.encode(user(), session)));
+                sendSoon(SocketMessages.ack(id, answer, SessionToken.encode(user(), session)));
                 finish();
             });
         }

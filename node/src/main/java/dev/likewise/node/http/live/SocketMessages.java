@@ -67,7 +67,13 @@ final class SocketMessages {
         if (answer.replayed()) {
             json.raw(REPLAYED);
         }
-        return json.raw(SESSION).string(session).raw('}').toBytes();
+        // A session is base64url, which needs no escapes.
+        return json.raw(SESSION)
+                .raw('"')
+                .raw(JsonBytes.ascii(session))
+                .raw('"')
+                .raw('}')
+                .toBytes();
     }
 
     /** @param id of the refused message; {@code null} if it has none */

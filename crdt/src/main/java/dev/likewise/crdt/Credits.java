@@ -99,7 +99,11 @@ public final class Credits {
 
     /** The sum over all replicas: 1 for a present register, 0 for an absent one. */
     public long sum() {
-        return Arrays.stream(amounts).asLongStream().sum();
+        long sum = 0;
+        for (int amount : amounts) {
+            sum += amount;
+        }
+        return sum;
     }
 
     public boolean isEmpty() {

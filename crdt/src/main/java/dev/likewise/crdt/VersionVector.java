@@ -50,6 +50,9 @@ public final class VersionVector {
 
     /** Takes the later position of each origin. For equal numbers it takes the larger chain. */
     public static VersionVector merge(VersionVector a, VersionVector b) {
+        if (b.positions.isEmpty()) {
+            return a;
+        }
         NavigableMap<ReplicaId, LogPosition> merged = new TreeMap<>(a.positions);
         b.positions.forEach((origin, position) -> merged.merge(origin, position, VersionVector::further));
         return new VersionVector(merged);

@@ -85,7 +85,11 @@ final class Peers {
 
     /** The number of the last own record that at least one peer has. */
     long farthestAckedSeq() {
-        return peers.values().stream().mapToLong(PeerState::ackedSeq).max().orElse(0);
+        long farthest = 0;
+        for (PeerState peer : peers.values()) {
+            farthest = Math.max(farthest, peer.ackedSeq());
+        }
+        return farthest;
     }
 
     /** For each peer, the time up to which all its taps are applied here. */
@@ -262,9 +266,7 @@ final class Peers {
             sibling.stopPassing(origin);
             return;
         }
-        List<StoredRecord> fresh = step.records().stream()
-                .filter(added -> added.origin().equals(origin))
-                .toList();
+        List<StoredRecord> fresh = step.recordsOf(origin);
         Outbox outbox = sibling.passed(origin);
         watch(step, outbox, last);
         push(step, sibling, outbox, fresh, last);

@@ -3,15 +3,18 @@ package dev.likewise.replication.replica;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
+import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.Tombstone;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -22,15 +25,17 @@ import java.util.Optional;
  * Purges tombstones. All four conditions of {@code docs/replication.md} must hold: the tombstone has no credits, all
  * members have its record, it is older than any late tap, and the shard waits for nothing.
  *
- * <p>A sweep goes through the purge queue, origin by origin and some rows a tick, so that it never delays a step for
- * long. The queue of an origin is in the order of time, except for late taps. So a sweep reads registers only up to the
- * first tombstone that must wait, and only counts those behind it.
+ * <p>A sweep goes through the purge queue, origin by origin and one piece a tick. Shards take turns with their
+ * pieces, so a tap waits for at most one. The queue of an origin is in the order of time, except for late taps. So a
+ * sweep ends at the first tombstone that must wait. Only the first sweep goes on, to count the rest.
  *
  * <p>Source of the cut: Wuu and Bernstein, "Efficient solutions to the replicated log and dictionary problems", PODC
  * 1984.
  */
 final class Purging {
     private static final int READ_AT_ONCE = 32;
+    private static final Comparator<Tombstone> QUEUE_ORDER =
+            Comparator.comparingLong(Tombstone::seq).thenComparing(Tombstone::key);
 
     private final ReplicaId self;
     private final PurgeSettings settings;
@@ -55,10 +60,18 @@ final class Purging {
     /** Whether a tombstone before {@link #at} can be purged later. */
     private boolean skipped;
 
-    private TombstoneGauges gauges = TombstoneGauges.NONE;
+    private long purged;
     private long dueAt;
-    private long liveCount;
+    private boolean pieceDue;
+    private boolean firstSweep = true;
+
+    /** The rows of the purge queue. During the first sweep, only those that it has passed. */
+    private long queued;
+
+    /** The tombstones with credits that this sweep has found, and that the last one found. */
     private long creditedCount;
+
+    private long creditedBefore;
 
     Purging(ReplicaId self, PurgeSettings settings, Rules rules, ShardReader store, Peers peers) {
         this.self = self;
@@ -69,28 +82,59 @@ final class Purging {
     }
 
     TombstoneGauges gauges() {
-        return gauges;
+        long live = firstSweep ? 0 : Math.max(0, queued - creditedBefore);
+        return new TombstoneGauges(live, creditedBefore, purged);
     }
 
-    /** Goes on with the sweep, or begins one when it is due. */
-    void tick(StepState step) {
-        Optional<List<VersionVector>> cut = cut(step);
+    /** Asks for the next piece of the sweep, or for a new sweep when it is due. */
+    void tick(StepState step, boolean mayPurge) {
+        boolean due = !origins.isEmpty() || step.now.ticks() >= dueAt;
+        pieceDue = due && mayPurge && cut(step).isPresent();
+    }
+
+    boolean hasWork() {
+        return pieceDue;
+    }
+
+    /** Sweeps the piece that is due. If the shard may not purge now, the next tick asks again. */
+    void work(StepState step, boolean mayPurge) {
+        Optional<List<VersionVector>> cut = pieceDue && mayPurge ? cut(step) : Optional.empty();
+        pieceDue = false;
         if (cut.isEmpty()) {
             return;
         }
         if (origins.isEmpty()) {
-            if (step.now.ticks() < dueAt) {
-                return;
-            }
             origins.addAll(step.applied.asMap().keySet());
         }
         sweep(step, cut.get());
         if (origins.isEmpty()) {
             dueAt = step.now.ticks() + settings.everyMillis();
-            gauges = new TombstoneGauges(liveCount, creditedCount, gauges.purged());
-            liveCount = 0;
+            creditedBefore = creditedCount;
             creditedCount = 0;
+            firstSweep = false;
         }
+    }
+
+    /** Keeps the number of tombstones up to date, so that no later sweep has to count them. */
+    void committed(List<Commit.RegisterWrite> writes) {
+        for (Commit.RegisterWrite write : writes) {
+            queued +=
+                    (isCounted(write.key(), write.after()) ? 1 : 0) - (isCounted(write.key(), write.before()) ? 1 : 0);
+        }
+    }
+
+    /** Whether this is a tombstone at a place in the queue that the first sweep has passed. */
+    private boolean isCounted(RegisterKey key, StoredRegister stored) {
+        if (!stored.register().isTombstone() || (firstSweep && origins.isEmpty())) {
+            return false;
+        }
+        ReplicaId origin = stored.register().stamp().replica();
+        if (!firstSweep || !origins.contains(origin)) {
+            return true;
+        }
+        return origin.equals(origins.peekFirst())
+                && at.isPresent()
+                && QUEUE_ORDER.compare(new Tombstone(stored.tombstoneSeq(), key), at.get()) <= 0;
     }
 
     /**
@@ -130,7 +174,8 @@ final class Purging {
                     cut.stream().mapToLong(report -> report.seq(origin)).min().orElse(0);
             List<Tombstone> found = store.tombstones(origin, at, step.applied.seq(origin), rows);
             look(step, origin, found, cutSeq);
-            if (found.size() < rows) {
+            queued += firstSweep ? found.size() : 0;
+            if (found.size() < rows || (waiting && !firstSweep)) {
                 origins.removeFirst();
                 at = Optional.empty();
                 waiting = false;
@@ -159,7 +204,6 @@ final class Purging {
                 }
             }
         }
-        liveCount += found.size() - next;
     }
 
     private void look(StepState step, ReplicaId origin, Tombstone row, long cutSeq) {
@@ -182,9 +226,8 @@ final class Purging {
             step.markPurged(
                     VersionVector.EMPTY.with(origin, new LogPosition(row.seq(), 0)),
                     register.stamp().time());
-            gauges = new TombstoneGauges(gauges.live(), gauges.credited(), gauges.purged() + 1);
+            purged++;
         } else {
-            liveCount++;
             skipped = true;
             // A stamp from a clock that is far ahead says nothing about the tombstones behind it.
             waiting = !stable || register.stamp().time().compareTo(clock) <= 0;

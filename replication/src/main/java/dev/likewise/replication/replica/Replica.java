@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -15,6 +16,7 @@ import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.SnapshotHeads;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,10 +178,7 @@ public final class Replica implements Stepper {
     public Outcome step(Now now, List<Input> inputs) {
         StepState step = new StepState(now, state, members, store, columns);
         retired.begin();
-        step.load(inputs.stream()
-                .filter(Input.Tap.class::isInstance)
-                .map(input -> ((Input.Tap) input).key())
-                .toList());
+        step.load(tappedKeys(inputs));
         Router router = new Router(step);
         inputs.forEach(input -> input.accept(router));
         if (step.ticked) {
@@ -188,12 +187,11 @@ public final class Replica implements Stepper {
         if (step.proceeds) {
             proceed(step);
         }
-        step.unfinished |= retired.hasWork() || source.hasWork() || sink.hasWork(step) || digests.hasWork();
+        step.unfinished |=
+                purging.hasWork() || retired.hasWork() || source.hasWork() || sink.hasWork(step) || digests.hasWork();
         log.seal(step);
         step.advance(self, log.end());
-        List<StoredRecord> own = step.records().stream()
-                .filter(added -> added.origin().equals(self))
-                .toList();
+        List<StoredRecord> own = step.recordsOf(self);
         own.forEach(added -> rollbacks.sealed(added.position()));
         peers.flush(step, own, log.end());
         if (!sink.isMerging()) {
@@ -201,6 +199,7 @@ public final class Replica implements Stepper {
             lane.settle(step);
         }
         Optional<Commit> commit = commit(step);
+        commit.ifPresent(made -> purging.committed(made.registers()));
         return new Outcome(
                 commit,
                 step.receipts,
@@ -215,13 +214,21 @@ public final class Replica implements Stepper {
                 step.unfinished);
     }
 
+    private static List<RegisterKey> tappedKeys(List<Input> inputs) {
+        List<RegisterKey> keys = new ArrayList<>(inputs.size());
+        for (Input input : inputs) {
+            if (input instanceof Input.Tap tap) {
+                keys.add(tap.key());
+            }
+        }
+        return keys;
+    }
+
     /** Runs the periodic work. */
     private void tick(StepState step) {
         forks.tick(step);
         trimming.tick(step);
-        if (rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allMet)) {
-            purging.tick(step);
-        }
+        purging.tick(step, mayPurge());
         source.tick(step);
         sink.tick(step);
         askIfNewcomer(step);
@@ -230,10 +237,15 @@ public final class Replica implements Stepper {
 
     /** Does one piece of each long task. */
     private void proceed(StepState step) {
+        purging.work(step, mayPurge());
         retired.work(step, pieceRows);
         source.serve(step);
         sink.merge(step).ifPresent(head -> merged(step, head));
         digests.work(step, isPending());
+    }
+
+    private boolean mayPurge() {
+        return rules.mayPurge(isPending() || digests.isBusy() || retired.isPending(), allMet);
     }
 
     private void merged(StepState step, SnapshotHeads.Head head) {

@@ -103,10 +103,10 @@ public record ShardView(
     public record PeerProgress(long ackedSeq, VersionVector reported, boolean servedSibling, Set<ReplicaId> passesTo) {}
 
     /**
-     * The tombstones of one shard, counted by the last complete sweep.
+     * The tombstones of one shard, from the end of the first sweep on.
      *
      * @param live tombstones that may be purged later
-     * @param credited tombstones with credits, which stay until a tap replaces them
+     * @param credited tombstones with credits, which stay until a tap replaces them; as of the last sweep
      * @param purged tombstones purged since the replica was loaded
      */
     public record TombstoneGauges(long live, long credited, long purged) {

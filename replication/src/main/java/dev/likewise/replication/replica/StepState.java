@@ -49,8 +49,11 @@ final class StepState {
     /** How much of each origin's log is applied. The own entry moves when the step ends. */
     VersionVector applied;
 
-    private final Map<RegisterKey, StoredRegister> loaded = new HashMap<>();
-    private final Map<RegisterKey, StoredRegister> replaced = new LinkedHashMap<>();
+    private final Map<RegisterKey, Slot> loaded = new HashMap<>();
+
+    /** In the order of their first change. */
+    private final List<Slot> replaced = new ArrayList<>();
+
     private final Map<Subject, PnVector> columns = new HashMap<>();
     private final NavigableMap<Subject, NavigableMap<ReplicaId, PnCounter>> changedColumns = new TreeMap<>();
     private final List<StoredRecord> records = new ArrayList<>();
@@ -121,25 +124,36 @@ final class StepState {
 
     /** Reads the registers of some keys in one call, except those that are loaded already. */
     void load(Collection<RegisterKey> keys) {
-        List<RegisterKey> missing =
-                keys.stream().filter(key -> !loaded.containsKey(key)).distinct().toList();
+        List<RegisterKey> missing = new ArrayList<>(keys.size());
+        List<Slot> slots = new ArrayList<>(keys.size());
+        for (RegisterKey key : keys) {
+            Slot slot = new Slot(key);
+            if (loaded.putIfAbsent(key, slot) == null) {
+                missing.add(key);
+                slots.add(slot);
+            }
+        }
         if (missing.isEmpty()) {
             return;
         }
         List<StoredRegister> read = store.registers(missing);
         for (int i = 0; i < missing.size(); i++) {
-            loaded.put(missing.get(i), read.get(i));
+            slots.get(i).before = read.get(i);
         }
     }
 
     /** The register of a loaded key. */
     StoredRegister register(RegisterKey key) {
-        StoredRegister changed = replaced.get(key);
-        return changed != null ? changed : loaded.get(key);
+        Slot slot = loaded.get(key);
+        return slot.after != null ? slot.after : slot.before;
     }
 
     void setRegister(RegisterKey key, StoredRegister stored) {
-        replaced.put(key, stored);
+        Slot slot = loaded.get(key);
+        if (slot.after == null) {
+            replaced.add(slot);
+        }
+        slot.after = stored;
     }
 
     /** Moves the purged vector and the horizon up to a purged tombstone; neither goes back. */
@@ -207,16 +221,24 @@ final class StepState {
         return records;
     }
 
+    List<StoredRecord> recordsOf(ReplicaId origin) {
+        List<StoredRecord> found = new ArrayList<>(records);
+        found.removeIf(added -> !added.origin().equals(origin));
+        return found;
+    }
+
     List<RegisterWrite> registerWrites() {
         List<RegisterWrite> writes = new ArrayList<>(replaced.size());
-        replaced.forEach((key, after) -> writes.add(new RegisterWrite(key, loaded.get(key), after)));
+        replaced.forEach(slot -> writes.add(new RegisterWrite(slot.key, slot.before, slot.after)));
         return writes;
     }
 
     List<MemberRowWrite> memberRowWrites() {
-        return doubtedRows.stream()
-                .map(row -> new MemberRowWrite(row, row.follows(register(row.key()))))
-                .toList();
+        return doubtedRows.isEmpty()
+                ? List.of()
+                : doubtedRows.stream()
+                        .map(row -> new MemberRowWrite(row, row.follows(register(row.key()))))
+                        .toList();
     }
 
     NavigableMap<Subject, NavigableMap<ReplicaId, PnCounter>> columnWrites() {
@@ -234,6 +256,17 @@ final class StepState {
         changedColumns.keySet().forEach(subject -> counts.put(subject, columns.get(subject)));
         cache.putAll(counts);
         return counts;
+    }
+
+    /** One key's register in the store, and its replacement; {@code after} is null while there is none. */
+    private static final class Slot {
+        private final RegisterKey key;
+        private StoredRegister before;
+        private StoredRegister after;
+
+        private Slot(RegisterKey key) {
+            this.key = key;
+        }
     }
 
     /**

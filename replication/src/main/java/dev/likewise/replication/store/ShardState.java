@@ -44,7 +44,7 @@ public record ShardState(
     }
 
     public ShardState {
-        derived = Collections.unmodifiableSet(new TreeSet<>(derived));
+        derived = derived.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(derived));
     }
 
     /** A copy with another applied vector and clock. */

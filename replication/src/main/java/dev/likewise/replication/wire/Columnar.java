@@ -28,7 +28,12 @@ final class Columnar {
     private Columnar() {}
 
     static boolean allZero(List<Integer> column) {
-        return column.stream().allMatch(value -> value == 0);
+        for (int i = 0; i < column.size(); i++) {
+            if (column.get(i) != 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Reads a cell. An omitted list reads as zeros. */

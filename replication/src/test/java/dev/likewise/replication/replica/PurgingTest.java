@@ -15,6 +15,7 @@ import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import dev.likewise.replication.store.StoredRegister;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class PurgingTest {
@@ -74,17 +75,17 @@ class PurgingTest {
         long before = alone.registersRead;
         int ticks = 50;
         for (int i = 1; i <= ticks; i++) {
-            alone.step(Steps.at(unlikes + 100L * i), new Input.Tick());
+            alone.step(Steps.at(unlikes + 100L * i), new Input.Tick(), new Input.Proceed());
         }
         assertThat(alone.registersRead - before).isLessThanOrEqualTo(32L * ticks);
         assertThat(alone.view().tombstones()).isEqualTo(new TombstoneGauges(unlikes, 0, 0));
 
         // The clock that counts is the durable one, of the step before.
-        alone.step(Steps.at(AGE_MILLIS + unlikes / 2), new Input.Tick());
-        alone.step(Steps.at(AGE_MILLIS + unlikes / 2 + 1), new Input.Tick());
+        alone.step(Steps.at(AGE_MILLIS + unlikes / 2), new Input.Tick(), new Input.Proceed());
+        alone.step(Steps.at(AGE_MILLIS + unlikes / 2 + 1), new Input.Tick(), new Input.Proceed());
         assertThat(alone.view().tombstones().purged()).isBetween(unlikes / 2L - 10, unlikes / 2L + 10);
-        alone.step(Steps.at(AGE_MILLIS + 10L * unlikes), new Input.Tick());
-        alone.step(Steps.at(AGE_MILLIS + 11L * unlikes), new Input.Tick());
+        alone.step(Steps.at(AGE_MILLIS + 10L * unlikes), new Input.Tick(), new Input.Proceed());
+        alone.step(Steps.at(AGE_MILLIS + 11L * unlikes), new Input.Tick(), new Input.Proceed());
         assertThat(alone.view().tombstones().purged()).isEqualTo(unlikes);
     }
 
@@ -107,17 +108,60 @@ class PurgingTest {
         for (int i = 0; i < unlikes; i++) {
             alone.step(Steps.at(i), Steps.unlike("p", "u" + i));
         }
-        alone.step(Steps.at(2 * AGE_MILLIS), new Input.Tick());
+        alone.step(Steps.at(2 * AGE_MILLIS), new Input.Tick(), new Input.Proceed());
         long before = alone.registersRead;
         for (int i = 1; i <= 50; i++) {
-            alone.step(Steps.at(2 * AGE_MILLIS + 100L * i), new Input.Tick());
+            alone.step(Steps.at(2 * AGE_MILLIS + 100L * i), new Input.Tick(), new Input.Proceed());
         }
         assertThat(alone.registersRead - before).isLessThanOrEqualTo(50);
         assertThat(alone.view().tombstones()).isEqualTo(new TombstoneGauges(0, unlikes, 0));
     }
 
+    /** All shards tick in one step, but they take turns to proceed. */
+    @Test
+    void aTickOnlyAsksForThePieceOfASweep() {
+        TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
+        alone.step(Steps.at(0), new Input.AllMet(), Steps.unlike("p", "u"));
+        assertThat(alone.step(Steps.at(1), new Input.Tick()).unfinished()).isTrue();
+        assertThat(alone.queueReads).isZero();
+        assertThat(alone.step(Steps.at(1), new Input.Proceed()).unfinished()).isFalse();
+        assertThat(alone.queueReads).isOne();
+    }
+
+    @Test
+    void onlyTheFirstSweepCountsAndTapsMeanwhileKeepTheNumberRight() {
+        TestReplica alone = new TestReplica(A, sweeping(5_000, 7), new Rules());
+        SplittableRandom random = new SplittableRandom(1);
+        alone.step(Steps.at(0), new Input.AllMet());
+        for (int i = 0; i < 300; i += 2) {
+            alone.step(Steps.at(0), Steps.unlike("p", "u" + i), Steps.unlike("p", "u" + (i + 1)));
+        }
+        for (int i = 1; i <= 100; i++) {
+            alone.step(
+                    Steps.at(i),
+                    Steps.like("p", "u" + random.nextInt(400)),
+                    Steps.unlike("p", "u" + random.nextInt(400)),
+                    new Input.Tick(),
+                    new Input.Proceed());
+        }
+        assertThat(alone.view().tombstones().live())
+                .isEqualTo(alone.registers().values().stream()
+                        .filter(Register::isTombstone)
+                        .count());
+
+        long before = alone.queueReads;
+        for (int i = 0; i < 100; i++) {
+            alone.step(Steps.at(6_000 + i), new Input.Tick(), new Input.Proceed());
+        }
+        assertThat(alone.queueReads - before).isOne();
+    }
+
     /** With a sweep each tick. */
     private static ReplicaSettings sweepingOften() {
+        return sweeping(1, 10_000);
+    }
+
+    private static ReplicaSettings sweeping(long everyMillis, int rows) {
         ReplicaSettings standard = ReplicaSettings.STANDARD;
         return new ReplicaSettings(
                 standard.maxClockDriftMicros(),
@@ -127,7 +171,7 @@ class PurgingTest {
                 standard.resendMillis(),
                 standard.recordBytes(),
                 standard.retention(),
-                new PurgeSettings(1_000 * AGE_MILLIS, 1, 10_000),
+                new PurgeSettings(1_000 * AGE_MILLIS, everyMillis, rows),
                 standard.snapshots(),
                 standard.lane(),
                 standard.digestMillis());
@@ -186,8 +230,14 @@ class PurgingTest {
         VersionVector more = Steps.has(A, 1).with(C, new dev.likewise.crdt.LogPosition(1, 1));
         cluster.step(A, new Input.Report(B, Steps.view(more)));
         TestReplica a = cluster.get(A);
-        a.step(new Now(cluster.now(A).wallMicros() + 10_000 * AGE_MILLIS, 10 * AGE_MILLIS), new Input.Tick());
-        a.step(new Now(cluster.now(A).wallMicros() + 10_000 * AGE_MILLIS, 20 * AGE_MILLIS), new Input.Tick());
+        a.step(
+                new Now(cluster.now(A).wallMicros() + 10_000 * AGE_MILLIS, 10 * AGE_MILLIS),
+                new Input.Tick(),
+                new Input.Proceed());
+        a.step(
+                new Now(cluster.now(A).wallMicros() + 10_000 * AGE_MILLIS, 20 * AGE_MILLIS),
+                new Input.Tick(),
+                new Input.Proceed());
         assertThat(forgetful.tombstones(A)).isOne();
     }
 

@@ -38,6 +38,9 @@ final class TestReplica {
     /** How many registers it has read of its store so far. */
     long registersRead;
 
+    /** How often it has read the purge queue. */
+    long queueReads;
+
     private final Rules rules;
     private MemoryNodeStore store = MemoryNodeStore.create(1);
     private final Beginning beginning;
@@ -90,6 +93,7 @@ final class TestReplica {
                     if (method.getName().equals("registers")) {
                         registersRead += ((List<?>) arguments[0]).size();
                     }
+                    queueReads += method.getName().equals("tombstones") ? 1 : 0;
                     try {
                         return method.invoke(reader, arguments);
                     } catch (InvocationTargetException e) {

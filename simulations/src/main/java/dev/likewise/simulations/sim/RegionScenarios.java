@@ -181,10 +181,13 @@ final class RegionScenarios {
         cluster.run(2 * cluster.world.plan.links().timeoutMillis());
         Request like = answer(cluster, send(cluster, 0, "ann", true)).request;
         cluster.heal(0, 2);
-        cluster.await("the node starts over", LIMIT_MILLIS, () -> {
+        long until = cluster.world.time.millis() + LIMIT_MILLIS;
+        while (cluster.counter(Counter.STARTED_OVER) == 0) {
+            cluster.require("the node starts over", cluster.world.time.millis() < until);
+            // Each millisecond, so that some retry waits for its sync at any moment.
             IntStream.range(0, 3).forEach(retry -> cluster.simulation.workload.repeat(like, 0));
-            return cluster.counter(Counter.STARTED_OVER) > 0;
-        });
+            cluster.run(1);
+        }
         cluster.converge();
         cluster.requireCounts(2);
     }

@@ -2,6 +2,7 @@ package dev.likewise.simulations.bench;
 
 import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.bench.Generator.Sample;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,10 @@ final class Contest {
     private static final int REST_LOOKS_MAX = 15;
     /** The unit of CPU times in /proc. */
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The threads of a node whose time is shown apart, by the start of their names. */
+    private static final Map<String, String> THREADS =
+            Map.of("likewise-http", "loops", "likewise-writer", "writers", "C2 Compiler", "jit");
 
     private final Lab lab;
     private final Plan plan;
@@ -96,6 +102,7 @@ final class Contest {
 
     private static Map<String, Double> measure(Map<String, Long> pids, Lab.Task<Sample> turn) throws IOException {
         Map<String, Long> before = cpuNanos(pids);
+        Map<String, Long> threadsBefore = threadNanos(pids);
         Sample sample = turn.run();
         Map<String, Long> after = cpuNanosAtRest(pids);
         double operations = (double) sample.acknowledged();
@@ -106,6 +113,10 @@ final class Contest {
             after.forEach((node, nanos) ->
                     figures.put(Result.CPU + "_" + node, (nanos - before.get(node)) / 1e3 / operations));
         }
+        threadNanos(pids)
+                .forEach((threads, nanos) -> figures.put(
+                        Result.CPU + "_" + threads,
+                        Math.max(0, nanos - threadsBefore.getOrDefault(threads, 0L)) / 1e3 / operations));
         figures.putAll(latencies(sample));
         if (sample.cpuNanos() > 0) {
             figures.put("generator_cpu_us", sample.cpuNanos() / 1e3 / operations);
@@ -148,6 +159,27 @@ final class Contest {
         Map<String, Long> nanos = new TreeMap<>();
         pids.forEach((name, pid) ->
                 nanos.put(name, family(pid).mapToLong(Contest::cpuNanos).sum()));
+        return nanos;
+    }
+
+    /** The CPU time of each kind of {@link #THREADS}, as the mean over the nodes. Empty where /proc does not tell it. */
+    private static Map<String, Long> threadNanos(Map<String, Long> pids) {
+        Map<String, Long> nanos = new TreeMap<>();
+        for (long pid : pids.values()) {
+            File[] tasks = new File("/proc/" + pid + "/task").listFiles();
+            for (File task : Objects.requireNonNullElse(tasks, new File[0])) {
+                try {
+                    String name = Files.readString(task.toPath().resolve("comm"));
+                    long ran = Long.parseLong(
+                            Files.readString(task.toPath().resolve("schedstat")).split(" ")[0]);
+                    THREADS.keySet().stream()
+                            .filter(name::startsWith)
+                            .forEach(start -> nanos.merge(THREADS.get(start), ran / pids.size(), Long::sum));
+                } catch (IOException ended) {
+                    // The thread has ended meanwhile. Its time is still in the sum of the process.
+                }
+            }
+        }
         return nanos;
     }
 

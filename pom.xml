@@ -61,6 +61,8 @@
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Options for the tests' JVM. A module adds options in test.args, and newer JDKs in test.jdk.args. -->
+    <!-- The optimising compiler (4) takes a whole core, and a test ends before that pays. -->
+    <test.tier>1</test.tier>
     <test.heap>1g</test.heap>
     <test.args/>
     <test.jdk.args/>
@@ -375,7 +377,7 @@
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Xmx${test.heap} -XX:+UseSerialGC ${test.args} ${test.jdk.args}</argLine>
+            <argLine>-Xmx${test.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.tier} ${test.args} ${test.jdk.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <systemPropertyVariables>

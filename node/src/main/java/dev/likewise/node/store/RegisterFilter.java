@@ -26,9 +26,6 @@ final class RegisterFilter {
     /** The rows that the scan reads between two pauses. A short scan keeps no old table files alive. */
     static final int PAGE_ROWS = 10_000;
 
-    /** A pause is this many times as long as the page before, so the scan takes a quarter of one core at most. */
-    private static final int PAUSE_FACTOR = 3;
-
     private static final int BITS_PER_KEY = 5;
     /** The bits of a hash that choose one bit of a word. */
     private static final int POSITION_BITS = 6;
@@ -102,7 +99,11 @@ final class RegisterFilter {
     private void scanRest() {
         try {
             for (long begun = System.nanoTime(); scanPage(); begun = System.nanoTime()) {
-                LockSupport.parkNanos(PAUSE_FACTOR * (System.nanoTime() - begun));
+                // The pause is as long as the page, so the scan takes half of one core at most.
+                LockSupport.parkNanos(System.nanoTime() - begun);
+            }
+            if (complete) {
+                LOG.info("The register filter is in use, after a scan of {} rows", scannedRows);
             }
         } catch (IllegalStateException closed) {
             LOG.debug("{} was closed before its register filter was filled", database.dir());

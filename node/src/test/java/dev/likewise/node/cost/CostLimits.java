@@ -7,9 +7,9 @@ final class CostLimits {
     /** Lower a limit when a cost is gone. Raise a limit only in a commit that says why. */
     private static final String TABLE = """
             workload   bytes   reads   rows    syncs   calls   wake-ups
-            single     24000   0       5       1       16      4
-            batch      3600    0       2.01    0.003   0.05    0.015
-            pipeline   3400    0       2.2     0.063   0.8     0.25
+            single     22000   0       5       1       16      4
+            batch      3400    0       1.02    0.003   0.05    0.015
+            pipeline   2600    0       1.13    0.032   0.5     0.13
             page       22000   1       0       0       4       1
             """;
 

@@ -117,8 +117,13 @@ final class StoreRecovery {
     }
 
     private synchronized void beginRecovery(Generation ended, Generation.Failure failure, Throwable thrown) {
+        if (ended.failed()) {
+            return;
+        }
         boolean broken = failure.cause() == Generation.Cause.BROKEN;
         refusals.add(broken ? Refusals.Reason.BROKEN : Refusals.Reason.STORE_FAILED, failure.reason());
+        // After the refusal: whoever sees a tap fail must also see that the node takes none.
+        ended.failure.set(failure);
         LOG.error("No more taps: {}", failure.reason(), thrown);
         if (!broken && cancelled.getCount() > 0) {
             thread = new Thread(new Attempts(ended), "likewise-recovery");
@@ -324,10 +329,7 @@ final class StoreRecovery {
 
         /** Ends this generation; only the first failure counts. */
         void fail(Cause cause, Throwable thrown) {
-            Failure first = new Failure(cause, reason(cause, thrown));
-            if (failure.compareAndSet(null, first)) {
-                beginRecovery(this, first, thrown);
-            }
+            beginRecovery(this, new Failure(cause, reason(cause, thrown)), thrown);
         }
 
         private static String reason(Cause cause, Throwable thrown) {

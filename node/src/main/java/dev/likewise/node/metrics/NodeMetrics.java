@@ -65,14 +65,13 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
                 sources.engine().hotPosts());
         ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
-        RegionMetrics region = new RegionMetrics(sources);
         UpkeepMetrics upkeep = new UpkeepMetrics(sources);
         registry.getPrometheusRegistry().register((MultiCollector) () -> {
             MetricWriter out = new MetricWriter();
             traffic.write(out);
             replica.write(out);
             links.write(out);
-            region.write(out);
+            links.writeRegion(out, sources);
             upkeep.write(out);
             return new MetricSnapshots(out.snapshots());
         });

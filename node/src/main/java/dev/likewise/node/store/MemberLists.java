@@ -51,6 +51,7 @@ final class MemberLists {
     private static final int ROWS_A_WRITE = 256;
 
     private static final int BYTES_A_ROW = 48;
+    private static final int SCAN_GROWTH = 16;
     private static final byte[] NO_VALUE = {};
     private static final Logger LOG = LoggerFactory.getLogger(MemberLists.class);
 
@@ -193,13 +194,11 @@ final class MemberLists {
     private List<MemberRow> page(List<Note> notes, byte[] first, byte[] end, boolean once, int limit) {
         NavigableSet<byte[]> rows = new TreeSet<>(Arrays::compareUnsigned);
         byte[] from = first;
-        // Notes may erase rows of a full page. Then more rows are needed.
-        while (rows.size() < limit && Arrays.compareUnsigned(from, end) < 0) {
-            int before = rows.size();
-            database.scan(
-                    Family.MEMBERS, from, end, once, (key, value) -> rows.add(key) && rows.size() - before < limit);
-            byte[] to =
-                    rows.size() - before < limit ? end : Keys.next(Keys.buffer().raw(rows.last()));
+        // Notes may erase rows of a full page. Each further scan is much longer, because each applies all notes.
+        for (long more = limit; rows.size() < limit && Arrays.compareUnsigned(from, end) < 0; more *= SCAN_GROWTH) {
+            long enough = rows.size() + more;
+            database.scan(Family.MEMBERS, from, end, once, (key, value) -> rows.add(key) && rows.size() < enough);
+            byte[] to = rows.size() < enough ? end : Keys.next(Keys.buffer().raw(rows.last()));
             for (Note note : notes) {
                 note.applyTo(rows, from, to);
             }

@@ -76,6 +76,17 @@ class MemberListsTest {
     }
 
     @Test
+    void aShortPageBehindManyErasedRowsNeedsFewScans() {
+        for (boolean there : List.of(true, false)) {
+            lists.tryToWriteRows();
+            commit(IntStream.range(0, 2_000).boxed().collect(Collectors.toMap(n -> row(n), n -> there)));
+        }
+        long before = database.reads();
+        assertThat(lists.page(Optional.empty(), 1)).isEmpty();
+        assertThat(database.reads() - before).isLessThan(10);
+    }
+
+    @Test
     void aMomentKeepsItsRowsWhenItsNotesAreErased() {
         commit(Map.of(row(1), true));
         try (Database.Pin pin = database.pin()) {

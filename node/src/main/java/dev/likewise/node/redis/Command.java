@@ -19,7 +19,7 @@ final class Command {
     /** How many characters of a client's words an error repeats. */
     private static final int QUOTED_MAX = 128;
     /** About what a word needs in memory beside its bytes. */
-    private static final int WORD_OVERHEAD_BYTES = 48;
+    static final int WORD_OVERHEAD_BYTES = 48;
 
     private static final Map<String, Verb> VERBS =
             Stream.of(Verb.values()).collect(Collectors.toMap(Verb::name, verb -> verb));

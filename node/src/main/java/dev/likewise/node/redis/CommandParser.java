@@ -56,6 +56,11 @@ final class CommandParser {
         bytes = parsed == bytes.length ? NOTHING : Arrays.copyOfRange(bytes, parsed, bytes.length);
     }
 
+    /** The memory of an incomplete command, about. */
+    int bytesInMemory() {
+        return bytes.length + (wordsMissing == 0 ? 0 : commandBytes + Command.WORD_OVERHEAD_BYTES * words.size());
+    }
+
     /** False if the part is incomplete. */
     private boolean nextPart() {
         if (wordsMissing > 0) {

@@ -11,6 +11,7 @@ import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -46,6 +47,18 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     private static final int WRONG_TOKENS_MAX = 3;
     /** After this many bytes the connection reads no more, until all waiting commands have started. */
     private static final int WAITING_BYTES_MAX = 32 << 10;
+    /** The connection ends with this many commands in a row without a valid token. */
+    private static final int UNAUTHENTICATED_COMMANDS_MAX = 100;
+
+    /** Bytes are parsed in such pieces, and only when needed: as commands they can take 50 times the memory. */
+    private static final int PIECE_BYTES = 512;
+
+    /** What a waiting read takes beside its bytes. */
+    private static final int READ_OVERHEAD_BYTES = 128;
+
+    /** Commands up to this size need no room in the node's limit, so large ones cannot keep them out. */
+    private static final int FREE_BYTES = 64 << 10;
+
     /** A query with more words goes to a read thread at once, so that it cannot hold up the event loop. */
     private static final int LOOP_WORDS_MAX = 256;
 
@@ -57,33 +70,40 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     private static final Set<Verb> NEVER_QUEUED =
             EnumSet.of(Verb.MULTI, Verb.EXEC, Verb.DISCARD, Verb.QUIT, Verb.RESET);
 
+    /** The bytes of one read. They are on the heap, and need no release. */
+    private record Read(ByteBuf bytes, TapRequest.Age age) {}
+
     private final RedisServer server;
     private final Services services;
     private final SocketChannel channel;
-    private final CommandParser parser = new CommandParser();
     private final Replies replies;
     private final Handshake handshake;
     private final Writes writes;
     private final Subscriber subscriber;
     private final Future<?> checks;
 
+    private final Queue<Read> unparsed = new ArrayDeque<>();
     private final Queue<Command> waiting = new ArrayDeque<>();
     /** The rest of a transaction after {@code EXEC}. It runs even if the client leaves, or its token expires. */
     private final Queue<Command> executing = new ArrayDeque<>();
     /** {@code null} outside {@code MULTI}. */
     private Transaction transaction;
-    /** The reply after all others, if the client has broken the protocol. */
-    private RedisError protocolError;
+    /** The reply after all others, if the client has broken the protocol or a limit. */
+    private RedisError lastError;
 
     /** A command waits for another thread. */
     private boolean awaiting;
 
+    private CommandParser parser = new CommandParser();
+    private long executingBytes;
+    private long heldBytes;
     private boolean inExecReply;
     private boolean advanceQueued;
     private boolean inputEnded;
     private boolean outputEnded;
     private int waitingBytes;
     private int unauthenticatedBytes;
+    private int unauthenticatedCommands;
     private int wrongTokens;
     private long idleMillis;
     private long unreadMillis;
@@ -111,16 +131,12 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         ByteBuf bytes = (ByteBuf) message;
         try {
             if (!inputEnded) {
-                waitingBytes += bytes.readableBytes();
+                waitingBytes += bytes.readableBytes() + READ_OVERHEAD_BYTES;
                 unauthenticatedBytes = handshake.isAuthenticated() ? 0 : unauthenticatedBytes + bytes.readableBytes();
                 TapRequest.Age age = new TapRequest.Age(0, server.http.readAfter(executor()), System.nanoTime());
-                parser.parse(bytes, words -> waiting.add(new Command(words, age)));
+                unparsed.add(new Read(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)), age));
                 regulateReading();
             }
-        } catch (RedisError e) {
-            services.counters().redis().dropped().increment();
-            protocolError = e;
-            inputEnded = true;
         } finally {
             bytes.release();
         }
@@ -139,6 +155,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             runWaiting();
             writes.submit();
         } while (writes.answer(replies));
+        limitMemory();
         // A message must not land inside the reply to EXEC.
         inExecReply &= !executing.isEmpty() || !writes.isEmpty() || awaiting;
         if (!inExecReply && handshake.isAuthenticated()) {
@@ -163,11 +180,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     }
 
     private boolean isIdle() {
-        return waiting.isEmpty() && executing.isEmpty() && writes.isEmpty() && !awaiting;
+        return unparsed.isEmpty() && waiting.isEmpty() && executing.isEmpty() && writes.isEmpty() && !awaiting;
     }
 
     private void regulateReading() {
-        if (waiting.isEmpty()) {
+        if (unparsed.isEmpty() && waiting.isEmpty()) {
             waitingBytes = 0;
         }
         boolean full = waitingBytes > WAITING_BYTES_MAX
@@ -178,10 +195,49 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         }
     }
 
+    /** The waiting commands; at least one, if the bytes of one have arrived. */
+    private Queue<Command> parsed() {
+        try {
+            while (waiting.isEmpty() && !unparsed.isEmpty()) {
+                Read read = unparsed.element();
+                ByteBuf piece = read.bytes()
+                        .readSlice(Math.min(PIECE_BYTES, read.bytes().readableBytes()));
+                parser.parse(piece, words -> waiting.add(new Command(words, read.age())));
+                if (!read.bytes().isReadable()) {
+                    unparsed.remove();
+                }
+            }
+        } catch (RedisError e) {
+            services.counters().redis().dropped().increment();
+            lastError = e;
+            inputEnded = true;
+            unparsed.clear();
+        }
+        return waiting;
+    }
+
+    /** Ends this connection if its commands grow while those of all connections exceed the node's limit. */
+    private void limitMemory() {
+        long bytes = parser.bytesInMemory()
+                + (waiting.isEmpty() ? 0 : waiting.element().bytesInMemory())
+                + (executing.isEmpty() ? 0 : executingBytes)
+                + (transaction == null ? 0 : transaction.bytesInMemory());
+        long growth = Math.max(0, bytes - FREE_BYTES) - heldBytes;
+        heldBytes += growth;
+        if (growth != 0
+                && server.heldBytes.addAndGet(growth) > server.http.limits().bodiesBytesMax()
+                && growth > 0) {
+            services.counters().redis().dropped().increment();
+            discardInput();
+            lastError = new RedisError("TRYAGAIN too many large commands and transactions are on their way");
+            limitMemory();
+        }
+    }
+
     private void runWaiting() {
         while (!awaiting && replies.hasRoom()) {
             boolean admitted = !executing.isEmpty();
-            Queue<Command> from = admitted ? executing : waiting;
+            Queue<Command> from = admitted ? executing : parsed();
             Command command = from.peek();
             if (command == null) {
                 return;
@@ -200,6 +256,12 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
                 writes.add(command);
             } else {
                 runAlone(command, admitted);
+            }
+            unauthenticatedCommands =
+                    write || admitted || handshake.isAuthenticated() ? 0 : unauthenticatedCommands + 1;
+            if (unauthenticatedCommands == UNAUTHENTICATED_COMMANDS_MAX) {
+                services.counters().redis().dropped().increment();
+                discardInput();
             }
         }
     }
@@ -259,7 +321,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
                 transaction = transaction == null ? new Transaction() : transaction;
             }
             case EXEC -> {
-                executing.addAll(endTransaction(command).commands(command));
+                Transaction ended = endTransaction(command);
+                executing.addAll(ended.commands(command));
+                executingBytes = ended.bytesInMemory();
                 replies.beginArray(executing.size());
                 inExecReply = true;
             }
@@ -347,16 +411,19 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
 
     private void discardInput() {
         inputEnded = true;
-        protocolError = null;
+        lastError = null;
+        unparsed.clear();
         waiting.clear();
+        parser = new CommandParser();
+        transaction = null;
     }
 
     /** Closes the output first. A full close would answer further bytes with a reset, which can destroy replies. */
     private void endOutput() {
         outputEnded = true;
         subscriber.clear();
-        if (protocolError != null) {
-            replies.add(protocolError);
+        if (lastError != null) {
+            replies.add(lastError);
         }
         replies.flush();
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {

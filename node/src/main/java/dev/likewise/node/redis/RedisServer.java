@@ -32,6 +32,9 @@ public final class RedisServer implements AutoCloseable {
     final Queries queries;
     final Publisher publisher;
 
+    /** The memory of the large commands and transactions of all connections, about. */
+    final AtomicLong heldBytes = new AtomicLong();
+
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final AtomicLong lastId = new AtomicLong();
     private final Channel listening;

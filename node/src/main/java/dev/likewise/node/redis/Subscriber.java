@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 final class Subscriber {
     /** A client that is more counts behind is disconnected. */
     private static final int BACKLOG_MAX = 2 * Publisher.CHANGED_POSTS_MAX;
-    /** After this many counts the event loop serves its other connections. */
-    private static final int SLICE = 256;
+    /** After this time the event loop serves its other connections. Patterns can make one count expensive. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Publisher publisher;
     private final HttpCounters counters;
@@ -121,8 +121,12 @@ final class Subscriber {
 
     /** Adds waiting counts to the replies, while the client takes them. */
     void push() {
-        for (int i = 0; backlog > 0 && replies.hasRoom(); i++) {
-            if (i == SLICE) {
+        if (backlog == 0) {
+            return;
+        }
+        long begun = System.nanoTime();
+        while (backlog > 0 && replies.hasRoom()) {
+            if (System.nanoTime() - begun > SLICE_NANOS) {
                 // A scheduled task runs after the loop's next read; an executed one would run before it.
                 connection.executor().schedule(connection::advanceSoon, 0, TimeUnit.NANOSECONDS);
                 return;

@@ -33,6 +33,10 @@ final class Transaction {
         queued.add(command);
     }
 
+    long bytesInMemory() {
+        return Math.min(bytes, BYTES_MAX);
+    }
+
     void spoil() {
         spoiled = true;
     }

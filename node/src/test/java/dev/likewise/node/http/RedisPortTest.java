@@ -163,6 +163,33 @@ class RedisPortTest {
     }
 
     @Test
+    void allTransactionsTogetherHaveALimit() throws IOException {
+        RedisSocket small = start(new RunningNode());
+        String large = "MULTI" + ("|ECHO " + "x".repeat(16_000)).repeat(250);
+        for (long held = 0; held <= Limits.DEFAULT.bodiesBytesMax(); held += large.length()) {
+            try {
+                connect().send(large);
+            } catch (IOException dropped) {
+                break;
+            }
+        }
+        await(() -> running.counters.redis().dropped().sum() > 0);
+        small.send("MULTI|SADD p a|EXEC").expect("+OK|+QUEUED|*1|:1");
+
+        for (RedisSocket client : clients) {
+            client.close();
+        }
+        await(() -> running.counters.redis().connections().sum() == 0);
+        assertThat(connect().send(large + "|DISCARD|QUIT").rest()).endsWith("+OK|+OK|");
+    }
+
+    @Test
+    void aClientWithoutATokenGetsFewReplies() throws IOException {
+        assertThat(start(TestNodes.withTokens()).send("a|".repeat(5_000)).rest().split("\\|").length)
+                .isEqualTo(100);
+    }
+
+    @Test
     void aTransactionEndsThoughItsClientIsGone() throws IOException {
         start(new RunningNode()).close();
         holdAnswers();

@@ -206,6 +206,8 @@ final class Command {
             case "set", "incr", "incrby", "decr", "decrby" -> "a count follows from its likes; use SADD and SREM";
             case "eval", "evalsha", "script" -> "SADD and SREM already count each user once, without a script";
             case "smembers" -> "a post may have millions of likers; use SSCAN";
+            case "wait" -> "a reply already waits for the disks of the region";
+            case "publish" -> "the node publishes each changed count itself; use SUBSCRIBE likes:POST";
             case "watch" -> "regions write without asking each other, so no node can guard a key";
             default -> null;
         };

@@ -120,7 +120,7 @@ public final class BenchCommand implements Callable<Integer> {
                     exitCode = result.countsAreRight() ? exitCode : MISCOUNTED;
                 } catch (IOException | RuntimeException e) {
                     lab.requireOpen();
-                    lab.note(workload.label() + " failed: " + (e instanceof IOException ? e.getMessage() : e));
+                    lab.note(workload.label() + " failed: " + (e.getMessage() == null ? e : e.getMessage()));
                     return FAILED;
                 }
             }

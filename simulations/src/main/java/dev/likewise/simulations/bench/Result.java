@@ -75,6 +75,10 @@ final class Result {
         miscounted.add(server);
     }
 
+    boolean has(String contender) {
+        return contenders.containsKey(contender);
+    }
+
     boolean countsAreRight() {
         return miscounted.isEmpty();
     }
@@ -123,7 +127,9 @@ final class Result {
         List<String> names = List.copyOf(contenders.keySet());
         Map<String, Map<String, String>> rows = new LinkedHashMap<>();
         names.forEach(name -> fill(rows, "", name, figures(name)));
-        names.stream().skip(1).forEach(name -> fill(rows, ", first / this", name, ratios(names.get(0), name)));
+        names.stream()
+                .skip(1)
+                .forEach(name -> fill(rows, ", " + names.get(0) + " / this", name, ratios(names.get(0), name)));
         Table table = new Table(
                 Stream.concat(Stream.of("median (range)"), names.stream()).toList());
         rows.forEach((title, cells) -> {

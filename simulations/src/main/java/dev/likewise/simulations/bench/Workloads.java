@@ -46,6 +46,9 @@ final class Workloads {
     static Result run(Workload workload, Lab lab, Plan plan) throws IOException {
         Result result = new Result(workload);
         new Workloads(lab, plan, result).play(workload);
+        plan.with.stream()
+                .filter(peer -> !result.has(peer))
+                .forEach(peer -> lab.note("left out: " + peer + ", which has no part in " + workload.label()));
         return result;
     }
 

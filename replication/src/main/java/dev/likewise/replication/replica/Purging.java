@@ -68,9 +68,10 @@ final class Purging {
     /** The rows of the purge queue. During the first sweep, only those that it has passed. */
     private long queued;
 
-    /** The tombstones with credits that this sweep has found, and that the last one found. */
+    /** The tombstones with credits that this sweep has found so far. */
     private long creditedCount;
 
+    /** The tombstones with credits that the last complete sweep found. */
     private long creditedBefore;
 
     Purging(ReplicaId self, PurgeSettings settings, Rules rules, ShardReader store, Peers peers) {

@@ -103,7 +103,7 @@ public record ShardView(
     public record PeerProgress(long ackedSeq, VersionVector reported, boolean servedSibling, Set<ReplicaId> passesTo) {}
 
     /**
-     * The tombstones of one shard, from the end of the first sweep on.
+     * The tombstones of one shard. The first two numbers are 0 until the first sweep has ended.
      *
      * @param live tombstones that may be purged later
      * @param credited tombstones with credits, which stay until a tap replaces them; as of the last sweep

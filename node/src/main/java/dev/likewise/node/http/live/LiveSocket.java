@@ -116,7 +116,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         return gateway ? hub.settings().gatewayPostsMax() : hub.settings().postsMax();
     }
 
-    /** The acks of one sync are tasks in a row. The flush queues behind them, so they share one system call. */
+    /** Flushes after the waiting tasks of the event loop. So the acks of one sync share one system call. */
     private void sendSoon(byte[] message) {
         socket.write(message);
         if (!flushQueued) {

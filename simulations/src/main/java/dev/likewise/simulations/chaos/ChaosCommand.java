@@ -3,6 +3,7 @@ package dev.likewise.simulations.chaos;
 import dev.likewise.simulations.chaos.ProcessCluster.Tool;
 import dev.likewise.simulations.chaos.Run.Plan;
 import dev.likewise.simulations.chaos.check.Check;
+import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.Entry.Clocks;
 import dev.likewise.simulations.chaos.check.HistoryFile;
 import dev.likewise.simulations.chaos.check.HistoryFile.UnusableException;
@@ -236,6 +237,14 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         Files.writeString(page, new ReportPage(observed, verdicts).html());
         printed.println(page);
+        // One dead node breaks many promises. So the likely cause comes last, where a reader looks first.
+        observed.all(Entry.Trouble.class).stream()
+                .findFirst()
+                .ifPresent(first -> printed.printf(
+                        Locale.ROOT,
+                        "The first trouble, at %.1f s: %s%n",
+                        first.at() / MICROS_PER_SECOND,
+                        first.what()));
         return verdicts.stream().allMatch(Verdict::isGood);
     }
 

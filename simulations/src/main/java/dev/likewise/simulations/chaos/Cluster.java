@@ -41,6 +41,9 @@ public interface Cluster extends AutoCloseable {
          */
         void start() throws Exception;
 
+        /** Throws {@link IllegalStateException} with all that is known of the cause, if the node does not run. */
+        void requireAlive();
+
         /** Sends SIGTERM and waits for the end. */
         void stop() throws Exception;
 

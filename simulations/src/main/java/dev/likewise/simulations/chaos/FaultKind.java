@@ -25,7 +25,7 @@ enum FaultKind {
     SKEW(Target.NODES, "a clock is up to 200 ms off", "faketime"),
     JUMP(Target.NODES, "a clock jumps by 1 to 30 s, and back", "faketime"),
     DISK_FULL(Target.NODES, "a disk has no room left", "mkfs.ext4"),
-    FSYNC(Target.NODES, "some or all syncs of a node fail", "fiu-ctrl"),
+    FSYNC(Target.NODES, "some or all syncs of a node fail", "strace"),
     POWER_LOSS(Target.NODES, "a disk loses what was not synced", "mkfs.ext4", "xfs_io"),
     LOST_DISK(Target.NODES, "a disk is destroyed, its replica retired, and a new node joins");
 
@@ -38,8 +38,8 @@ enum FaultKind {
             "e2fsprogs",
             "xfs_io",
             "xfsprogs",
-            "fiu-ctrl",
-            "fiu-utils");
+            "strace",
+            "strace");
 
     private final Target target;
     private final String about;
@@ -71,9 +71,8 @@ enum FaultKind {
         return switch (this) {
             case CUT, ONE_WAY, RING, ISOLATE, SPLIT, LOSS -> Set.of(Tool.FIREWALL);
             case DISK_FULL, POWER_LOSS -> Set.of(Tool.DISKS);
-            case FSYNC -> Set.of(Tool.SYNCS);
             case SKEW, JUMP -> Set.of(Tool.CLOCKS);
-            case DELAY, KILL, PAUSE, RESTART, LOST_DISK -> Set.of();
+            case DELAY, KILL, PAUSE, RESTART, FSYNC, LOST_DISK -> Set.of();
         };
     }
 
@@ -93,7 +92,8 @@ enum FaultKind {
                 return Optional.of(command + " (Debian: apt-get install " + PACKAGES.get(command) + ")");
             }
         }
-        boolean needsRoot = tools().contains(Tool.FIREWALL) || tools().contains(Tool.DISKS);
+        // Many systems let only root trace a process that is not its own child.
+        boolean needsRoot = this == FSYNC || tools().contains(Tool.FIREWALL) || tools().contains(Tool.DISKS);
         if (needsRoot && !"root".equals(System.getProperty("user.name"))) {
             return Optional.of("root");
         }

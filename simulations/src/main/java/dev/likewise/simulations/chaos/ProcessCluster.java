@@ -17,8 +17,6 @@ final class ProcessCluster implements Cluster {
         FIREWALL,
         /** Each node has a file system of its own. */
         DISKS,
-        /** Syncs can be made to fail. */
-        SYNCS,
         /** Wall clocks can be set wrong. */
         CLOCKS
     }

@@ -7,6 +7,7 @@ import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.Fault.Injected;
 import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.Recorder;
+import dev.likewise.simulations.process.Child;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,9 @@ final class ProcessFaults {
     private static final int LOSS_PERCENT_MAX = 40;
     private static final int DELAY_MILLIS_MAX = 400;
     private static final int DELAYED_MILLIS = 10_000;
+
+    /** Opening a store takes about ten syncs. So some recoveries fail, each at another step, and some succeed. */
+    private static final int SYNCS_BETWEEN_FAILURES_MAX = 20;
 
     /** Two such skews together stay below {@code max-clock-drift}. */
     private static final int SKEW_MILLIS_MAX = 200;
@@ -175,9 +179,9 @@ final class ProcessFaults {
 
     private Injected syncs(SplittableRandom random) throws IOException {
         ProcessSite site = any(random);
-        int percent = random.nextBoolean() ? 100 : 20;
-        site.failSyncs(percent);
-        return new Injected(site.name() + ", " + percent + " % of syncs", () -> site.failSyncs(0));
+        int oneIn = random.nextBoolean() ? 1 : 2 + random.nextInt(SYNCS_BETWEEN_FAILURES_MAX);
+        Child failing = site.process().failSyncs(oneIn);
+        return new Injected(site.name() + (oneIn == 1 ? ", all syncs" : ", one sync in " + oneIn), failing::close);
     }
 
     /**

@@ -2,29 +2,26 @@ package dev.likewise.simulations.chaos;
 
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.ProcessCluster.Tool;
-import dev.likewise.simulations.process.Command;
 import dev.likewise.simulations.process.LoopDisk;
 import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** A node that is a process on this machine. Faults can break its disk, its clock and its syncs. */
+/** A node that is a process on this machine. Faults can break its disk and its clock. */
 final class ProcessSite implements Site, AutoCloseable {
     private static final int DISK_MIB = 256;
     private static final String FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
-    private static final String FIU = "/usr/lib/fiu/";
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private final String region;
     private final String name;
     private final Path clock;
-    private final Path control;
     private final Optional<LoopDisk> disk;
     private final NodeProcess process;
     private List<NodeProcess> all = List.of();
@@ -34,38 +31,23 @@ final class ProcessSite implements Site, AutoCloseable {
         this.region = region;
         this.name = alone ? region : region + "/" + node;
         this.clock = home.resolve(node + ".clock");
-        this.control = home.resolve(node + ".fiu");
         this.disk = tools.contains(Tool.DISKS)
                 ? Optional.of(LoopDisk.make(home.resolve(node + ".img"), home.resolve(node + ".disk"), DISK_MIB))
                 : Optional.empty();
         Path data = disk.map(LoopDisk::mountPoint).orElse(home).resolve("data-" + node);
         this.process = new NodeProcess(home, data, region, node, host)
-                .with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms")
-                .under(wrapper(tools));
+                .with("--chaos=true", "--write-buffer-bytes=1MiB", "--wal-bytes=4MiB", "--store-retry=200ms");
         if (tools.contains(Tool.CLOCKS)) {
             setClock(0);
-        }
-    }
-
-    /** The command prefix that preloads the libraries which intercept the node's system calls. */
-    private String[] wrapper(Set<Tool> tools) {
-        List<String> words = new ArrayList<>(List.of("env"));
-        List<String> preload = new ArrayList<>();
-        if (tools.contains(Tool.SYNCS)) {
-            preload.addAll(List.of(FIU + "fiu_run_preload.so", FIU + "fiu_posix_preload.so"));
-            words.add("FIU_CTRL_FIFO=" + control);
-        }
-        if (tools.contains(Tool.CLOCKS)) {
-            preload.add(FAKETIME);
             // The monotonic clock stays right. The library reads the file every second.
-            words.addAll(List.of(
+            process.under(
+                    "env",
+                    "LD_PRELOAD=" + FAKETIME,
                     "FAKETIME_DONT_FAKE_MONOTONIC=1",
                     "FAKETIME_FORCE_MONOTONIC_FIX=0",
                     "FAKETIME_TIMESTAMP_FILE=" + clock,
-                    "FAKETIME_CACHE_DURATION=1"));
+                    "FAKETIME_CACHE_DURATION=1");
         }
-        words.add("LD_PRELOAD=" + String.join(" ", preload));
-        return words.toArray(new String[0]);
     }
 
     NodeProcess process() {
@@ -113,17 +95,29 @@ final class ProcessSite implements Site, AutoCloseable {
     }
 
     @Override
+    public void requireAlive() {
+        process.requireAlive();
+    }
+
+    @Override
     public void stop() throws InterruptedException {
+        // Else the start that follows would hide a crash.
+        requireAlive();
         process.stop();
     }
 
     @Override
-    public void kill() throws InterruptedException {
+    public void kill() throws InterruptedException, IOException {
+        requireAlive();
         process.kill();
+        // libfaketime removes these two files only at an orderly exit.
+        Files.deleteIfExists(SHARED_MEMORY.resolve("faketime_shm_" + process.pid()));
+        Files.deleteIfExists(SHARED_MEMORY.resolve("sem.faketime_sem_" + process.pid()));
     }
 
     @Override
     public void pause() throws IOException {
+        requireAlive();
         process.freeze();
     }
 
@@ -135,14 +129,6 @@ final class ProcessSite implements Site, AutoCloseable {
     /** The node's own file system; only with {@link Tool#DISKS}. */
     LoopDisk disk() {
         return disk.orElseThrow();
-    }
-
-    /** Makes 0 to 100 percent of the syncs fail, until the process ends. */
-    void failSyncs(int percent) throws IOException {
-        String command = percent == 0
-                ? "disable name=posix/io/sync/*"
-                : "enable_random name=posix/io/sync/*,probability=" + percent / 100.0 + ",failinfo=5";
-        Command.run("fiu-ctrl", "-f", control.toString(), "-c", command, Long.toString(process.pid()));
     }
 
     /** Sets the offset of the wall clock. The node sees it within a second. */

@@ -25,6 +25,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /**
  * One run on a running cluster. Clients tap while faults are injected. Then the run waits until the cluster is at rest,
@@ -160,17 +161,20 @@ public final class Run {
 
     // ---- at rest ----
 
-    /** Waits until all regions have reported the same state for a while. */
+    /** Waits until all regions have reported the same state for a while. A dead node ends the wait. */
     private void awaitRest() {
         try {
             await().during(QUIET)
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(500))
+                    .failFast(() -> stage.sites().forEach(Site::requireAlive))
                     .until(this::agree);
         } catch (ConditionTimeoutException e) {
             recorder.add(new Entry.Trouble(
                     "regions do not have the same state " + PATIENCE.toSeconds() + " s after the last fault",
                     recorder.now()));
+        } catch (TerminalFailureException dead) {
+            recorder.add(new Entry.Trouble("a node does not run: " + dead.getMessage(), recorder.now()));
         }
     }
 

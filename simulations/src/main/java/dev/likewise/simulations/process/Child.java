@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /** One command in a process of its own. Its output goes to a file. */
 public final class Child implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
+    /** Enough for a short stack trace, or for the JVM's report of a crash. */
+    private static final int LAST_LINES = 20;
 
     private final Process process;
     private final Path printed;
@@ -78,9 +80,13 @@ public final class Child implements AutoCloseable {
                 .until(() -> printed().contains(text));
     }
 
-    private void requireAlive() {
+    /** Throws {@link IllegalStateException} with the exit code and the last lines, if the process has ended. */
+    void requireAlive() {
         if (!process.isAlive()) {
-            throw new IllegalStateException("the process ended:\n" + printed());
+            List<String> lines = printed().lines().toList();
+            throw new IllegalStateException("the process ended with exit code " + process.exitValue() + ". "
+                    + printed.getFileName() + " ends so:\n"
+                    + String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
         }
     }
 
@@ -92,13 +98,17 @@ public final class Child implements AutoCloseable {
 
     private boolean isFrozen() throws IOException {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
-            for (Path thread : threads.toList()) {
-                String stat = Files.readString(thread.resolve("stat"));
-                if (!stat.substring(stat.lastIndexOf(')')).startsWith(") T")) {
-                    return false;
-                }
-            }
-            return true;
+            return threads.allMatch(Child::isStopped);
+        }
+    }
+
+    private static boolean isStopped(Path thread) {
+        try {
+            String stat = Files.readString(thread.resolve("stat"));
+            return stat.startsWith(") T", stat.lastIndexOf(')'));
+        } catch (IOException ended) {
+            // The thread has ended since the list was read. The next look reads a new list.
+            return false;
         }
     }
 

@@ -173,6 +173,11 @@ public final class NodeProcess implements AutoCloseable {
         return child.isAlive();
     }
 
+    /** Throws {@link IllegalStateException} with the exit code and the end of the log, if the node has ended. */
+    public void requireAlive() {
+        child.requireAlive();
+    }
+
     /** Freezes all threads of the node, until {@link #kill} or {@link #thaw}. */
     public void freeze() throws IOException {
         child.freeze();
@@ -180,6 +185,31 @@ public final class NodeProcess implements AutoCloseable {
 
     public void thaw() throws IOException {
         child.thaw();
+    }
+
+    /**
+     * Makes syncs return EIO without syncing, until the result is closed. Needs root and strace.
+     *
+     * <p>strace works from outside the process. A preloaded libfiu can do the same, but it starts a thread in each
+     * process, and that thread crashes some of them at their start.
+     *
+     * @param oneIn of so many syncs of a thread, the last one fails; 1 for all
+     */
+    public Child failSyncs(int oneIn) throws IOException {
+        String syncs = "fsync,fdatasync,sync_file_range";
+        Path log = home.resolve(name + ".strace");
+        Files.deleteIfExists(log);
+        Child strace = Child.start(
+                log,
+                List.of(
+                        "strace",
+                        "--follow-forks",
+                        "--output=/dev/null",
+                        "--trace=" + syncs,
+                        "--inject=" + syncs + ":error=EIO:when=" + oneIn + "+" + oneIn,
+                        "--attach=" + pid()));
+        strace.awaitText("attached");
+        return strace;
     }
 
     /** Stops the node in an orderly way. */

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.HistoryFile;
@@ -9,14 +10,17 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The command on real processes, with faults that need neither root nor tools; all faults are in the tests for root. */
@@ -63,6 +67,32 @@ class ChaosCommandTest {
                 .contains("Every promise was kept")
                 .contains("<td>us<td")
                 .contains("<polyline class=\"a\"");
+    }
+
+    /** With {@code kill}, the fault's own start must not hide that the node was dead before. */
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "kill"})
+    @Timeout(90)
+    void aNodeThatDiesByItselfIsNamedLastWithItsExitCodeAndItsLog(String faults) throws Exception {
+        Path out = directory.resolve("run");
+        String arguments = "--seconds 4 --regions us,eu --workload hot --seed 1 --faults " + faults + " --out " + out;
+        List<ProcessHandle> others = ProcessHandle.current().children().toList();
+        CompletableFuture<Integer> code = CompletableFuture.supplyAsync(() -> run(arguments.split(" ")));
+        await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> Files.exists(out.resolve("history.jsonl")));
+
+        ProcessHandle.current()
+                .children()
+                .filter(child -> !others.contains(child))
+                .forEach(ProcessHandle::destroyForcibly);
+
+        assertThat(code.get()).as(printed.toString()).isEqualTo(1);
+        assertThat(printed.toString())
+                .containsPattern(
+                        "The first trouble, at .* s: " + (faults.equals("kill") ? "kill" : "a node does not run")
+                                + ": .*the process ended with exit code 137. ..-1.log ends so:")
+                .contains("\nready\n");
     }
 
     @Test

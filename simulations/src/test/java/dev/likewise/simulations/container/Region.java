@@ -189,6 +189,13 @@ final class Region implements Site, AutoCloseable {
     }
 
     @Override
+    public void requireAlive() {
+        if (!container.isRunning()) {
+            throw new IllegalStateException("the container of " + name + " has ended:\n" + container.getLogs());
+        }
+    }
+
+    @Override
     public void kill() {
         engine.killContainerCmd(container.getContainerId()).exec();
     }

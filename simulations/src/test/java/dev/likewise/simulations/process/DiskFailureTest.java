@@ -129,37 +129,28 @@ class DiskFailureTest {
 
     @Test
     void whileSyncsFailNothingIsAcknowledgedAndTheStoreIsOpenedAgainWhenTheySucceed() throws Exception {
-        Path control = home.resolve("fiu");
         try (LoopDisk disk = disk();
-                NodeProcess node = node(disk).under("fiu-run", "-x", "-f", control.toString());
+                NodeProcess node = node(disk);
                 Acknowledged likes = new Acknowledged("p1")) {
             startAndTap(node, likes);
             try (Reader reader = Reader.of(node.url(), "p1", likes)) {
-                inject(control, node, "enable name=posix/io/sync/*,failinfo=5");
-                awaitRefusal(likes, "Input/output error");
-                verifyOnlyReads(likes, reader, () -> {});
-                inject(control, node, "disable name=posix/io/sync/*");
+                try (Child strace = node.failSyncs(1)) {
+                    awaitRefusal(likes, "Input/output error");
+                    verifyOnlyReads(likes, reader, strace::requireAlive);
+                }
                 awaitMore(likes);
-                inject(control, node, "enable_random name=posix/io/sync/*,probability=0.1,failinfo=5");
-                int before = likes.size();
-                await().atMost(PATIENCE).until(() -> likes.size() > before + 50);
-                end(likes, reader);
+                try (Child strace = node.failSyncs(20)) {
+                    awaitMore(likes);
+                    end(likes, reader);
+                    strace.requireAlive();
+                }
             }
             node.freeze();
             disk.losePower();
             node.kill();
             disk.restorePower();
-            node.under();
             startAndVerify(node, likes);
         }
-    }
-
-    private static void inject(Path control, NodeProcess node, String command) throws IOException {
-        Process process = new ProcessBuilder(
-                        "fiu-ctrl", "-f", control.toString(), "-c", command, Long.toString(node.pid()))
-                .inheritIO()
-                .start();
-        assertThat(process.onExit().join().exitValue()).as(command).isZero();
     }
 
     /** Small files can still be written, so the store must not be closed before it is clear that it could be opened. */

@@ -156,8 +156,11 @@ public record ReplicaSettings(
         /** The estimated size of a subject and its column in a frame. */
         public static final int ROW_BYTES = 40;
 
-        /** 100 ms, 2,000 subjects a frame, 50,000 remembered, 32 KiB a piece. */
-        public static final CountLaneSettings STANDARD = new CountLaneSettings(100, 2_000, 50_000, 32 << 10);
+        /**
+         * 100 ms, 2,000 subjects a frame, 50,000 remembered, 256 KiB a piece. After a cut, each shard reads a window of
+         * records again. A step reads one piece, and steps are slow while they apply the records of other shards.
+         */
+        public static final CountLaneSettings STANDARD = new CountLaneSettings(100, 2_000, 50_000, 256 << 10);
 
         public CountLaneSettings {
             LeastValues.require("lane pause, ms", everyMillis, 1);

@@ -129,14 +129,17 @@ class EventStreamTest {
                 EventWatcher other = watch(version, ONE)) {
             setCount("p", 5);
             other.until(5);
+            setCount("p", 6);
+            other.until(6);
             running.call(
                     "PUT",
                     running.uri("/v1/me/settings?user=u1"),
                     "{\"hide_counts\":false}",
                     "Content-Type",
                     "application/json");
-            setCount("p", 6);
-            assertThat(unwilling.nextCount()).isEqualTo(6);
+            setCount("p", 7);
+            // Listeners take turns within a tick. So this one's turn for 6 may come after the change of its setting.
+            assertThat(unwilling.nextCount()).isIn(6L, 7L);
         }
     }
 

@@ -7,7 +7,7 @@ package dev.likewise.crdt;
  * <p>Why this is enough ({@code docs/counting.md} has the proof):
  *
  * <ol>
- *   <li>The credits of a register add up to 1 if it is present, and to 0 if not.
+ *   <li>The credits of a register add up to 1 if it is present, and to 0 if not. A base count adds up to its number.
  *   <li>The net of a replica's column is the sum of its credits in its registers.
  *   <li>So when all replicas have the same registers, the columns add up to the number of present registers.
  * </ol>
@@ -23,12 +23,45 @@ public final class CountingRule {
      * @param stamp the tap's stamp, larger than the old one; it names the replica that takes the tap
      */
     public static Register tap(Register old, boolean present, Stamp stamp) {
+        return tap(old, present ? 1 : 0, stamp.time(), stamp);
+    }
+
+    /**
+     * As {@link #tap(Register, boolean, Stamp)}, for a tap that brings its own date, or stands for many likes.
+     *
+     * @param weight see {@link Register#weight}
+     * @param date when the user tapped; not after the stamp. A like that exists already keeps an earlier date.
+     */
+    public static Register tap(Register old, int weight, HybridTimestamp date, Stamp stamp) {
         if (!stamp.isAfter(old.stamp())) {
             throw new IllegalArgumentException("a tap at " + stamp + " cannot replace " + old.stamp());
         }
-        int d = (present ? 1 : 0) - (old.present() ? 1 : 0);
-        HybridTimestamp since = present && old.present() ? old.since() : stamp.time();
-        return new Register(stamp, present, old.credits().plus(stamp.replica(), d), since);
+        HybridTimestamp since = old.present() ? HybridTimestamp.min(old.since(), date) : date;
+        Credits credits = old.credits().plus(stamp.replica(), weight - old.weight());
+        return new Register(stamp, weight > 0, credits, weight > 0 ? since : stamp.time());
+    }
+
+    /**
+     * Writes a tombstone again, without its credits. They add up to 0, so the count stays. The new tombstone can be
+     * purged (ADR 0026).
+     *
+     * @param tombstone has credits
+     * @param replica the replica that settles
+     */
+    public static Register settle(Register tombstone, ReplicaId replica) {
+        if (!tombstone.isUnsettled()) {
+            throw new IllegalArgumentException("only a tombstone with credits is settled, not " + tombstone);
+        }
+        return new Register(new Stamp(lastTime(tombstone), replica), false, Credits.NONE);
+    }
+
+    /**
+     * The last time that belongs to a register; a new tap must be later. A tombstone with credits also owns the time
+     * after its stamp. {@link #settle} uses that time, so it never wins over a tap.
+     */
+    public static HybridTimestamp lastTime(Register register) {
+        HybridTimestamp time = register.stamp().time();
+        return register.isUnsettled() ? time.next() : time;
     }
 
     /**

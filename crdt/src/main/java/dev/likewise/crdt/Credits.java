@@ -6,8 +6,8 @@ import java.util.function.ObjIntConsumer;
 /**
  * How much each replica has counted for one register. Immutable, sorted by replica, without zeros.
  *
- * <p>The credits of a register add up to 1 if it is present, and to 0 if not. Nearly every register has at most one
- * entry, so this class uses two arrays and no map.
+ * <p>The credits of a register add up to its {@link Register#weight}. Nearly every register has at most one entry, so
+ * this class uses two arrays and no map.
  */
 public final class Credits {
     /** No credits. */
@@ -97,7 +97,7 @@ public final class Credits {
         return 0;
     }
 
-    /** The sum over all replicas: 1 for a present register, 0 for an absent one. */
+    /** The sum over all replicas. */
     public long sum() {
         long sum = 0;
         for (int amount : amounts) {

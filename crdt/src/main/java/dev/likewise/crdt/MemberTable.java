@@ -71,6 +71,14 @@ public final class MemberTable {
                 .toList();
     }
 
+    /**
+     * The replica that finishes what this one has begun: itself, or the first active member if it is retired. Nodes
+     * with different tables may disagree for a while, so the work must do no harm when it is done twice.
+     */
+    public ReplicaId heirOf(ReplicaId id) {
+        return isRetired(id) ? active().stream().findFirst().orElse(id) : id;
+    }
+
     /** The retired replicas, sorted. */
     public Set<ReplicaId> retired() {
         return ids(true);

@@ -126,6 +126,17 @@ public final class PnVector {
         return replicas.length;
     }
 
+    /** The columns whose net is not 0. Replicas may purge the others. */
+    public PnVector counting() {
+        PnVector kept = this;
+        for (int i = 0; i < replicas.length; i++) {
+            if (columns[i].net() == 0) {
+                kept = kept.with(replicas[i], PnCounter.ZERO);
+            }
+        }
+        return kept;
+    }
+
     public boolean isEmpty() {
         return replicas.length == 0;
     }

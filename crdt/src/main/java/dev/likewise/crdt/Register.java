@@ -11,7 +11,7 @@ package dev.likewise.crdt;
  *
  * @param stamp the time and the replica of the last write
  * @param present whether the member is in the set
- * @param credits how much each replica has counted; the sum is 1 if present, else 0
+ * @param credits how much each replica has counted; the sum is the {@link #weight}
  * @param since when the member joined the set; a repeated like does not change it. In an absent register it is the
  *     stamp's time. It travels with the stamp and never decides a merge. The canonical form omits it, because older
  *     nodes do not keep it and must compute the same digests.
@@ -19,6 +19,9 @@ package dev.likewise.crdt;
 public record Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since) {
     /** The register of a key that was never written: absent, without credits, older than every write. */
     public static final Register NEVER = new Register(Stamp.NEVER, false, Credits.NONE);
+
+    /** The largest {@link #weight}. Two replicas that both change a base count still fit their {@link Credits}. */
+    public static final int WEIGHT_MAX = 500_000_000;
 
     /** A register whose {@code since} is the time of its stamp. */
     public Register(Stamp stamp, boolean present, Credits credits) {
@@ -29,7 +32,7 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
         if (present ? since.compareTo(stamp.time()) > 0 : !since.equals(stamp.time())) {
             throw new IllegalArgumentException("since: " + since + " does not fit a register with the stamp " + stamp);
         }
-        if (credits.sum() != (present ? 1 : 0)) {
+        if (present ? credits.sum() < 1 || credits.sum() > WEIGHT_MAX : credits.sum() != 0) {
             throw new IllegalArgumentException(
                     "credits of " + (present ? "a present" : "an absent") + " edge add up to " + credits.sum());
         }
@@ -47,6 +50,19 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
     /** Whether the last write was a removal. */
     public boolean isTombstone() {
         return !present && !isNever();
+    }
+
+    /** Whether this is a tombstone with credits. It must be settled before it can be purged. */
+    public boolean isUnsettled() {
+        return !present && !credits.isEmpty();
+    }
+
+    /**
+     * For how many likes the register stands: 1 if it is present, else 0. Only a {@linkplain RegisterKey#base base
+     * count} has more.
+     */
+    public int weight() {
+        return (int) credits.sum();
     }
 
     void writeTo(Canonical.Output out) {

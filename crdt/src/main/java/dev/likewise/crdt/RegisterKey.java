@@ -12,6 +12,16 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
         return new RegisterKey(Subject.post(post), user);
     }
 
+    /** The key of a post's base count: imported likes whose users nobody knows (ADR 0027). */
+    public static RegisterKey base(String post) {
+        return like(post, Relation.UNKNOWN_LIKERS);
+    }
+
+    /** Whether this is the key of a {@linkplain #base base count}. */
+    public boolean isBase() {
+        return member.equals(Relation.UNKNOWN_LIKERS);
+    }
+
     @Override
     public int compareTo(RegisterKey other) {
         int bySubject = subject.compareTo(other.subject);

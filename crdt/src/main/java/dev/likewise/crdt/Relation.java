@@ -17,6 +17,15 @@ public final class Relation {
     /** (HIDES_COUNTS, user, {@link #FLAG}): the user wants to see no counts. */
     public static final int HIDES_COUNTS = 4;
 
+    /** (ERASURE, kind, id): an open order to forget a user or a post, or the receipt of one (ADR 0028). */
+    public static final int ERASURE = 5;
+
+    /** (PURGED_COLUMN, hash of a subject) has no members. Its columns are the last values of purged columns. */
+    public static final int PURGED_COLUMN = 6;
+
+    /** The member that holds a post's base count. Unicode reserves U+10FFFF for internal use; it sorts last. */
+    public static final String UNKNOWN_LIKERS = "\uDBFF\uDFFF";
+
     /** The only member in relations that are a yes-or-no flag of their subject. */
     public static final String FLAG = "yes";
 

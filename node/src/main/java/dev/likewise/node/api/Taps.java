@@ -75,6 +75,12 @@ public interface Taps {
             this.request = TapRequest.plain(lost.key(), lost.present(), TapRequest.Age.now());
         }
 
+        /** A tap that another system took. */
+        protected PendingTap(Input.Dated imported) {
+            super(imported);
+            this.request = TapRequest.plain(imported.key(), imported.weight() > 0, TapRequest.Age.now());
+        }
+
         public final TapRequest request() {
             return request;
         }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /**
  * Adds up the registers of one subject and compares the sums with its columns. The laws are in {@code
  * docs/counting.md}: a column's net is the sum of its replica's credits, and the sum of all nets is the number of
- * present registers.
+ * present registers, plus the base count.
  */
 final class CreditSum {
     private final Map<ReplicaId, Long> credits = new TreeMap<>();
@@ -24,9 +24,7 @@ final class CreditSum {
 
     void add(Register register) {
         registers++;
-        if (register.present()) {
-            present++;
-        }
+        present += register.weight();
         register.credits().forEach((replica, amount) -> credits.merge(replica, (long) amount, Long::sum));
     }
 

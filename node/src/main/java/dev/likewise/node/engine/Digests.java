@@ -1,6 +1,7 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.Canonical;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
@@ -82,8 +83,12 @@ final class Digests {
         });
         MessageDigest columns = sha256();
         store.forEachColumns((subject, vector) -> {
-            columns.update(Canonical.EDGE_KEY.encode(new RegisterKey(subject, "")));
-            columns.update(Canonical.PN_VECTOR.encode(vector));
+            // Nodes purge the columns of forgotten subjects at different times.
+            PnVector counting = vector.counting();
+            if (!counting.isEmpty()) {
+                columns.update(Canonical.EDGE_KEY.encode(new RegisterKey(subject, "")));
+                columns.update(Canonical.PN_VECTOR.encode(counting));
+            }
         });
         return new ShardDigest(shard, applied, hex(registers), hex(columns), count[0]);
     }

@@ -148,6 +148,8 @@ final class NodeReads implements Reads, EventLog, Receipts {
         return Arrays.stream(placement.shardsOf(subject))
                 .mapToObj(shard -> now.read(store -> store.shard(shard).presentMembers(subject, after, max)))
                 .flatMap(List::stream)
+                // The base count sorts last, so no page is too short because of it.
+                .filter(present -> !present.member().equals(Relation.UNKNOWN_LIKERS))
                 .sorted(Comparator.comparing(PresentMember::member, Ids.UTF8_ORDER))
                 .limit(max)
                 .toList();

@@ -220,8 +220,7 @@ final class Writer implements Runnable {
     /** Gives a tap to the driver, or adds it to {@code late} if its age is unknown (ADR 0015). */
     private void takeTap(ShardInput input, List<Input.Tap> late) {
         PendingTap tap = (PendingTap) input.input();
-        // A recovered tap keeps its original time, so its wait does not matter.
-        if (tap.again().isEmpty()) {
+        if (tap.dated().isEmpty()) {
             TapRequest.Age age = tap.request().age();
             if (!context.pauses().knowsAge(age)) {
                 late.add(tap);

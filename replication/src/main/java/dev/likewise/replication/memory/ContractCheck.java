@@ -1,6 +1,7 @@
 package dev.likewise.replication.memory;
 
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -51,13 +52,15 @@ final class ContractCheck {
         }
     }
 
-    /** Columns never shrink, except those of retired replicas. */
+    /** Columns never shrink, except those of retired replicas. A column whose net is 0 may be purged. */
     private void columns() {
         commit.columns().forEach((subject, written) -> {
             PnVector before = held.columnsOf(subject);
             written.forEach((replica, column) -> require(
                     retired.contains(replica)
                             || commit.state().derived().contains(replica)
+                            || (column.equals(PnCounter.ZERO)
+                                    && before.column(replica).net() == 0)
                             || column.covers(before.column(replica)),
                     subject + " of " + replica,
                     column,

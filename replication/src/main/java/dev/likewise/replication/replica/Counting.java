@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Replaces registers and moves columns, always both together: the rule of {@code docs/counting.md}. All writes of
- * registers come through {@link #replace}: local taps, records, snapshots and repairs.
+ * registers come through {@link #replace}: local taps, records, snapshots, repairs and settling.
  *
  * <p>Invariant: the net of the own column is the sum of the own credits over the subject's registers. The same holds
  * for the column of each retired replica, once it is derived. An audit checks this invariant, and {@link #repair}
@@ -24,6 +24,7 @@ final class Counting {
     private final ReplicaId self;
     private final Rules rules;
     private final RetiredColumns retired;
+    private final ColumnPurging purgedColumns;
     private final OwnLog log;
 
     /** For each repaired subject, the number of the own record that holds the repair. */
@@ -32,10 +33,11 @@ final class Counting {
     /** Repairs up to this own record are forgotten. */
     private long forgottenUpTo;
 
-    Counting(ReplicaId self, Rules rules, RetiredColumns retired, OwnLog log) {
+    Counting(ReplicaId self, Rules rules, RetiredColumns retired, ColumnPurging purgedColumns, OwnLog log) {
         this.self = self;
         this.rules = rules;
         this.retired = retired;
+        this.purgedColumns = purgedColumns;
         this.log = log;
         forgottenUpTo = log.end().seq();
     }
@@ -50,10 +52,19 @@ final class Counting {
         step.setRegister(key, replacement);
         int own = rules.correction(old, replacement.register(), self);
         if (own != 0) {
-            step.setColumn(key.subject(), self, step.column(key.subject(), self).plus(own));
+            step.setColumn(
+                    key.subject(),
+                    self,
+                    purgedColumns.ownColumn(step, key.subject()).plus(own));
         }
         retired.replaced(step, key, old, replacement.register());
         return own;
+    }
+
+    /** Writes the tombstone of a loaded key again, without its credits. Peers merge it like a tap. */
+    void settle(StepState step, RegisterKey key) {
+        Register settled = rules.settled(step.register(key).register(), self, step.state.clock());
+        log.rewrite(step, key, settled, replace(step, key, StoredRegister.of(settled, log.openSeq())));
     }
 
     /**
@@ -99,7 +110,7 @@ final class Counting {
         }
         PnCounter repaired;
         try {
-            repaired = step.column(subject, self).plus(repair.missing());
+            repaired = purgedColumns.ownColumn(step, subject).plus(repair.missing());
         } catch (ArithmeticException outOfRange) {
             // No column can hold this difference. The next audit reports it again.
             return;
@@ -110,6 +121,6 @@ final class Counting {
             forgottenUpTo = log.openSeq();
         }
         repairs.put(subject, log.openSeq());
-        log.repaired(subject);
+        log.column(subject);
     }
 }

@@ -1,7 +1,9 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -39,6 +41,8 @@ public sealed interface Input {
         void repair(Repair repair);
 
         void deriveRows(DeriveRows rows);
+
+        void purgeColumns(PurgeColumns purge);
     }
 
     /**
@@ -51,6 +55,7 @@ public sealed interface Input {
         private final HybridTimestamp session;
         private final long ageMicros;
         private final Optional<Stamp> again;
+        private final Optional<Dated> dated;
         private long waitedMicros;
 
         /**
@@ -63,20 +68,47 @@ public sealed interface Input {
          * @param ageMicros age of the tap when the driver read it, 0 for just now; a tap with an age may be superseded
          */
         public Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros) {
-            this(key, present, session, ageMicros, Optional.empty());
+            this(key, present, session, ageMicros, Optional.empty(), Optional.empty());
+        }
+
+        /** A tap that another system took. It changes nothing if the register is as new as its date (ADR 0027). */
+        public Tap(Dated imported) {
+            this(
+                    imported.key(),
+                    imported.weight() > 0,
+                    HybridTimestamp.ZERO,
+                    0,
+                    Optional.empty(),
+                    Optional.of(imported));
         }
 
         /** A tap that an earlier replica of this node took and then lost. */
         public Tap(LostTaps.Tap lost) {
-            this(lost.key(), lost.present(), HybridTimestamp.ZERO, 0, Optional.of(lost.stamp()));
+            this(
+                    lost.key(),
+                    lost.present(),
+                    HybridTimestamp.ZERO,
+                    0,
+                    Optional.of(lost.stamp()),
+                    Optional.of(new Dated(
+                            lost.key(),
+                            lost.register().weight(),
+                            lost.register().since())));
         }
 
-        private Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros, Optional<Stamp> again) {
+        private Tap(
+                RegisterKey key,
+                boolean present,
+                HybridTimestamp session,
+                long ageMicros,
+                Optional<Stamp> again,
+                Optional<Dated> dated) {
             this.key = key;
             this.present = present;
             this.session = session;
             this.ageMicros = ageMicros;
             this.again = again;
+            this.dated = dated;
         }
 
         public final RegisterKey key() {
@@ -106,6 +138,11 @@ public sealed interface Input {
             return again;
         }
 
+        /** Present for imported and recovered taps. Their time is their own, so their wait does not matter. */
+        public final Optional<Dated> dated() {
+            return dated;
+        }
+
         /**
          * Notes how long the tap has waited in the driver. The driver calls this before the step, on the same thread.
          */
@@ -131,6 +168,25 @@ public sealed interface Input {
         @Override
         public void accept(Visitor visitor) {
             visitor.tap(this);
+        }
+    }
+
+    /**
+     * What a tap from the past says.
+     *
+     * @param weight see {@link Register#weight}; above 1 only for a base count
+     * @param date when the user tapped; it may be of any age
+     */
+    record Dated(RegisterKey key, int weight, HybridTimestamp date) {
+        public Dated {
+            if (weight < 0 || weight > (key.isBase() ? Register.WEIGHT_MAX : 1)) {
+                throw new IllegalArgumentException("weight: " + weight + " (expected: 0 or 1, or a base count)");
+            }
+        }
+
+        /** Whether a register already says this, or something newer. */
+        public boolean isSupersededBy(Register held) {
+            return !held.isNever() && CountingRule.lastTime(held).compareTo(date) >= 0;
         }
     }
 
@@ -220,6 +276,17 @@ public sealed interface Input {
         @Override
         public void accept(Visitor visitor) {
             visitor.deriveRows(this);
+        }
+    }
+
+    /**
+     * Asks to delete the columns of a subject that is forgotten, because their keys hold its name. The shard does it
+     * when it is safe, and only if each column's net is 0. A restart drops the request.
+     */
+    record PurgeColumns(Subject subject) implements Input {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.purgeColumns(this);
         }
     }
 }

@@ -58,7 +58,9 @@ final class LocalTaps {
     /** Takes one tap whose register is loaded, and keeps its receipt. */
     TapResult take(StepState step, Input.Tap tap) {
         Register old = step.register(tap.key()).register();
-        TapResult result = tap.writes() ? write(step, tap, old) : result(step, tap, Kind.SUPERSEDED, old, old);
+        // No user may change a base count by choosing its member as a name.
+        boolean writes = tap.writes() && (tap.dated().isPresent() || !tap.key().isBase());
+        TapResult result = writes ? write(step, tap, old) : result(step, tap, Kind.SUPERSEDED, old, old);
         if (result.kind() != Kind.CLOCK_REFUSED && result.kind() != Kind.FENCED) {
             tap.receipt(result).ifPresent(receipt -> keep(step, receipt));
         }
@@ -78,17 +80,17 @@ final class LocalTaps {
         Register register;
         try {
             HybridTimestamp floor = rules.floor(step.state.horizon()).next();
-            Stamp stamp = tap.again().isPresent()
-                    ? recoveredStamp(tap.again().get(), old, floor)
-                    : stamp(tap, old, floor, step.now);
+            Stamp stamp = tap.dated().isPresent() ? datedStamp(tap, old, floor) : stamp(tap, old, floor, step.now);
             if (tap.fence().isOver(step.now)
                     || stamp.time().compareTo(tap.fence().until()) > 0) {
                 return result(step, tap, Kind.FENCED, old, old);
             }
-            if (!stamp.isAfter(old.stamp())) {
+            if (!wins(stamp, old)) {
                 return result(step, tap, Kind.SUPERSEDED, old, old);
             }
-            register = CountingRule.tap(old, tap.present(), stamp);
+            register = tap.dated()
+                    .map(dated -> CountingRule.tap(old, dated.weight(), dated.date(), stamp))
+                    .orElseGet(() -> CountingRule.tap(old, tap.present(), stamp));
             if (register.credits().size() > RecordBuilder.CREDITS_MAX) {
                 throw new ArithmeticException("credits of more replicas than a register may carry");
             }
@@ -96,9 +98,18 @@ final class LocalTaps {
             return result(step, tap, Kind.CLOCK_REFUSED, old, old);
         }
         int moved = counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
-        log.tap(tap.key(), register, moved);
+        if (tap.key().isBase()) {
+            log.rewrite(step, tap.key(), register, moved);
+        } else {
+            log.tap(tap.key(), register, moved);
+        }
         rememberFutureTap(tap, register, step.now);
-        return result(step, tap, old.present() == tap.present() ? Kind.UNCHANGED : Kind.CHANGED, old, register);
+        return result(step, tap, old.weight() == register.weight() ? Kind.UNCHANGED : Kind.CHANGED, old, register);
+    }
+
+    /** Whether a stamp wins over a register. It must also win over a settling that is still to come. */
+    private boolean wins(Stamp stamp, Register old) {
+        return old.isUnsettled() ? stamp.time().compareTo(rules.lastTime(old)) > 0 : stamp.isAfter(old.stamp());
     }
 
     private TapResult result(StepState step, Input.Tap tap, Kind kind, Register before, Register register) {
@@ -121,7 +132,7 @@ final class LocalTaps {
         HybridTimestamp limit = clock.limit(time.wallMicros());
         HybridTimestamp session = HybridTimestamp.min(tap.session(), limit);
         HybridTimestamp above = HybridTimestamp.max(
-                floor, HybridTimestamp.max(old.stamp().time(), session).next());
+                floor, HybridTimestamp.max(rules.lastTime(old), session).next());
         if (tap.ageMicros() <= 0) {
             HybridTimestamp arrived = tap.waitedMicros() == 0
                     ? now
@@ -179,14 +190,19 @@ final class LocalTaps {
     }
 
     /**
-     * Stamp for a recovered tap: its original time, raised above the purge horizon. A newer register supersedes the
-     * tap.
+     * Stamp for a recovered or imported tap: its original time, raised above the purge horizon. {@link Stamp#NEVER} if
+     * a newer register supersedes the tap.
      */
-    private Stamp recoveredStamp(Stamp original, Register old, HybridTimestamp floor) {
-        if (!rules.mayTakeAgain(original, old.stamp())) {
-            return original;
+    private Stamp datedStamp(Input.Tap tap, Register old, HybridTimestamp floor) {
+        Input.Dated dated = tap.dated().orElseThrow();
+        boolean superseded = tap.again()
+                .map(original -> !rules.mayTakeAgain(original, old.stamp()))
+                .orElseGet(() -> dated.isSupersededBy(old));
+        if (superseded) {
+            return Stamp.NEVER;
         }
-        Stamp stamp = new Stamp(HybridTimestamp.max(original.time(), floor), self);
-        return stamp.isAfter(old.stamp()) ? stamp : new Stamp(old.stamp().time().next(), self);
+        HybridTimestamp original = tap.again().map(Stamp::time).orElse(dated.date());
+        Stamp stamp = new Stamp(HybridTimestamp.max(original, floor), self);
+        return wins(stamp, old) ? stamp : new Stamp(rules.lastTime(old).next(), self);
     }
 }

@@ -50,9 +50,17 @@ public final class LostTaps {
     /**
      * A tap that only the old store has.
      *
-     * @param stamp its original stamp
+     * @param register what the tap wrote into the old store
      */
-    public record Tap(RegisterKey key, boolean present, Stamp stamp) {}
+    public record Tap(RegisterKey key, Register register) {
+        public boolean present() {
+            return register.present();
+        }
+
+        public Stamp stamp() {
+            return register.stamp();
+        }
+    }
 
     /**
      * Records that may hold lost taps at or below the horizon, which are not recovered. Either the records are trimmed,
@@ -184,7 +192,7 @@ public final class LostTaps {
     private Optional<Tap> judge(RegisterKey key, Register register) {
         Stamp stamp = register.stamp();
         if (!isForgotten(stamp.time())) {
-            return Optional.of(new Tap(key, register.present(), stamp));
+            return Optional.of(new Tap(key, register));
         }
         boolean counted = unjudged.stream().anyMatch(gap -> gap.origin().equals(stamp.replica()));
         if (register.present() && !counted) {
@@ -199,8 +207,7 @@ public final class LostTaps {
 
     private List<Tap> standing(StoredRecord record, boolean othersFork) {
         List<Tap> taps = RecordReader.read(record).taps().stream()
-                .map(tap -> new Tap(
-                        tap.key(), tap.register().present(), tap.register().stamp()))
+                .map(tap -> new Tap(tap.key(), tap.register()))
                 .toList();
         List<RegisterKey> keys = taps.stream().map(Tap::key).toList();
         List<StoredRegister> registers = old.registers(keys);

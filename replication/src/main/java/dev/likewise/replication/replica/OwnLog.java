@@ -53,6 +53,12 @@ final class OwnLog {
         moved(key, by);
     }
 
+    /** Adds a register that is no like or unlike of a user. The feed shows its change as a correction. */
+    void rewrite(StepState step, RegisterKey key, Register register, int by) {
+        open.tap(key, register, false);
+        correction(step, key, by);
+    }
+
     void receipt(Receipt receipt) {
         open.receipt(receipt);
     }
@@ -66,8 +72,8 @@ final class OwnLog {
         sealIfFull(step);
     }
 
-    /** The own column of a subject was repaired. The record carries the column, but no event. */
-    void repaired(Subject subject) {
+    /** The own column of a subject has changed without a register. The record carries the column, but no event. */
+    void column(Subject subject) {
         moved.add(subject);
     }
 

@@ -16,14 +16,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * Purges tombstones. All four conditions of {@code docs/replication.md} must hold: the tombstone has no credits, all
- * members have its record, it is older than any late tap, and the shard waits for nothing.
+ * members have its record, it is older than any late tap, and the shard waits for nothing. If only its credits are in
+ * the way, one replica settles the tombstone, and a later sweep purges it (ADR 0026).
  *
  * <p>A sweep goes through the purge queue, origin by origin and one piece a tick. Shards take turns with their
  * pieces, so a tap waits for at most one. The queue of an origin is in the order of time, except for late taps. So a
@@ -42,23 +41,17 @@ final class Purging {
     private final Rules rules;
     private final ShardReader store;
     private final Peers peers;
+    private final Counting counting;
+    private final ColumnPurging columns;
 
     /** The origins that this sweep has not finished. */
     private final Deque<ReplicaId> origins = new ArrayDeque<>();
-
-    /**
-     * For each origin, a record up to which all tombstones have credits. They stay until their key gets another tap.
-     */
-    private final Map<ReplicaId, Long> credited = new HashMap<>();
 
     /** The last row of the queue that was looked at. */
     private Optional<Tombstone> at = Optional.empty();
 
     /** Whether all tombstones after {@link #at} must wait. */
     private boolean waiting;
-
-    /** Whether a tombstone before {@link #at} can be purged later. */
-    private boolean skipped;
 
     private long purged;
     private long dueAt;
@@ -68,18 +61,27 @@ final class Purging {
     /** The rows of the purge queue. During the first sweep, only those that it has passed. */
     private long queued;
 
-    /** The tombstones with credits that this sweep has found so far. */
+    /** The tombstones that wait for another replica to settle them, as far as this sweep has come. */
     private long creditedCount;
 
-    /** The tombstones with credits that the last complete sweep found. */
+    /** The same, of the last complete sweep. */
     private long creditedBefore;
 
-    Purging(ReplicaId self, PurgeSettings settings, Rules rules, ShardReader store, Peers peers) {
+    Purging(
+            ReplicaId self,
+            PurgeSettings settings,
+            Rules rules,
+            ShardReader store,
+            Peers peers,
+            Counting counting,
+            ColumnPurging columns) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.store = store;
         this.peers = peers;
+        this.counting = counting;
+        this.columns = columns;
     }
 
     TombstoneGauges gauges() {
@@ -89,7 +91,7 @@ final class Purging {
 
     /** Asks for the next piece of the sweep, or for a new sweep when it is due. */
     void tick(StepState step, boolean mayPurge) {
-        boolean due = !origins.isEmpty() || step.now.ticks() >= dueAt;
+        boolean due = !origins.isEmpty() || step.now.ticks() >= dueAt || columns.hasRequests();
         pieceDue = due && mayPurge && cut(step).isPresent();
     }
 
@@ -104,6 +106,7 @@ final class Purging {
         if (cut.isEmpty()) {
             return;
         }
+        columns.purge(step, cut.get());
         if (origins.isEmpty()) {
             origins.addAll(step.applied.asMap().keySet());
         }
@@ -180,7 +183,6 @@ final class Purging {
                 origins.removeFirst();
                 at = Optional.empty();
                 waiting = false;
-                skipped = false;
             } else {
                 at = Optional.of(found.get(found.size() - 1));
             }
@@ -189,12 +191,7 @@ final class Purging {
     }
 
     private void look(StepState step, ReplicaId origin, List<Tombstone> found, long cutSeq) {
-        long known = credited.getOrDefault(origin, 0L);
         int next = 0;
-        while (next < found.size() && found.get(next).seq() <= known) {
-            next++;
-        }
-        creditedCount += next;
         while (next < found.size() && !waiting) {
             List<Tombstone> few = found.subList(next, Math.min(found.size(), next + READ_AT_ONCE));
             step.load(few.stream().map(Tombstone::key).toList());
@@ -208,10 +205,6 @@ final class Purging {
     }
 
     private void look(StepState step, ReplicaId origin, Tombstone row, long cutSeq) {
-        if (!skipped) {
-            // The same record may hold more tombstones.
-            credited.put(origin, row.seq() - 1);
-        }
         StoredRegister stored = step.register(row.key());
         Register register = stored.register();
         if (stored.tombstoneSeq() != row.seq() || !register.stamp().replica().equals(origin)) {
@@ -220,18 +213,19 @@ final class Purging {
         }
         HybridTimestamp clock = step.state.clock();
         boolean stable = rules.isStable(row.seq(), cutSeq);
-        if (!rules.isForgettable(register)) {
-            creditedCount++;
-        } else if (stable && rules.isPastLateTaps(register, clock, settings)) {
+        if (!stable || !rules.isPastLateTaps(register, clock, settings)) {
+            // A stamp from a clock that is far ahead says nothing about the tombstones behind it.
+            waiting = !stable || register.stamp().time().compareTo(clock) <= 0;
+        } else if (rules.isForgettable(register)) {
             step.setRegister(row.key(), StoredRegister.NONE);
             step.markPurged(
                     VersionVector.EMPTY.with(origin, new LogPosition(row.seq(), 0)),
                     register.stamp().time());
             purged++;
+        } else if (rules.settles(self, step.members.heirOf(origin))) {
+            counting.settle(step, row.key());
         } else {
-            skipped = true;
-            // A stamp from a clock that is far ahead says nothing about the tombstones behind it.
-            waiting = !stable || register.stamp().time().compareTo(clock) <= 0;
+            creditedCount++;
         }
     }
 }

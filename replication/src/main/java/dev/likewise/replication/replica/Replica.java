@@ -49,6 +49,7 @@ public final class Replica implements Stepper {
     private final RollbackDetector rollbacks;
     private final ForkDetector forks;
     private final RetiredColumns retired;
+    private final ColumnPurging columnPurging;
     private final Counting counting;
     private final LocalTaps taps;
     private final RemoteRecords records;
@@ -115,14 +116,15 @@ public final class Replica implements Stepper {
         forks = new ForkDetector(self, rules, store, state);
         retired = new RetiredColumns(self, rules, store, state.derived());
         retired.members(members);
-        counting = new Counting(self, rules, retired, log);
+        columnPurging = new ColumnPurging(self, rules, store, log);
+        counting = new Counting(self, rules, retired, columnPurging, log);
         lane = new CountLaneValues(settings.lane(), rules);
         taps = new LocalTaps(self, clock, rules, counting, log, lane);
         records = new RemoteRecords(self, clock, rules, counting, forks);
         peers = new Peers(self, shard, settings, rules, store);
         sponsors = new Sponsors(self, settings.relayGraceMillis(), peers);
         trimming = new Trimming(self, settings.retention(), rules, store, peers, rollbacks);
-        purging = new Purging(self, settings.purge(), rules, store, peers);
+        purging = new Purging(self, settings.purge(), rules, store, peers, counting, columnPurging);
         source = new SnapshotSource(settings.snapshots(), store);
         sink = new SnapshotSink(self, settings.snapshots(), clock, rules, counting, forks, store);
         digests = new Digests(self, shard, settings, rules, store, peers, counting, forks);
@@ -429,6 +431,14 @@ public final class Replica implements Stepper {
         public void deriveRows(Input.DeriveRows rows) {
             step.load(rows.rows().stream().map(MemberRow::key).toList());
             step.deriveAnew(rows.rows());
+        }
+
+        @Override
+        public void purgeColumns(Input.PurgeColumns purge) {
+            // During a merge, columns are ahead of the applied vector.
+            if (!isPending()) {
+                columnPurging.request(step, purge.subject());
+            }
         }
 
         /** Checks a report: it may show that a log is lost or forked, or that the peer has purged too early. */

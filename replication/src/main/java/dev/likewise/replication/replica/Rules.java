@@ -126,6 +126,31 @@ class Rules {
         return tombstone.credits().isEmpty();
     }
 
+    /** Whether this replica settles a tombstone. One replica is enough; more would only write more records. */
+    boolean settles(ReplicaId self, ReplicaId settler) {
+        return self.equals(settler);
+    }
+
+    /** The tombstone after settling. Its stamp does not come from the clock, so it wins over no tap. */
+    Register settled(Register tombstone, ReplicaId self, HybridTimestamp clock) {
+        return CountingRule.settle(tombstone, self);
+    }
+
+    /** The time that a new tap must be above. */
+    HybridTimestamp lastTime(Register held) {
+        return CountingRule.lastTime(held);
+    }
+
+    /** Whether a member has the last values of some columns. Else a snapshot without them would leave it old ones. */
+    boolean hasColumns(VersionVector reported, VersionVector appliedWithColumns) {
+        return reported.covers(appliedWithColumns);
+    }
+
+    /** Where an own column continues after it was purged. Peers may still have this value, and merge by maximum. */
+    PnCounter continuesAt(PnCounter purged) {
+        return purged;
+    }
+
     /** Whether all members have the record of a tombstone. */
     boolean isStable(long seq, long cutSeq) {
         return seq <= cutSeq;

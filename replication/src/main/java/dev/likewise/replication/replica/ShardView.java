@@ -105,8 +105,8 @@ public record ShardView(
     /**
      * The tombstones of one shard. The first two numbers are 0 until the first sweep has ended.
      *
-     * @param live tombstones that may be purged later
-     * @param credited tombstones with credits, which stay until a tap replaces them; as of the last sweep
+     * @param live tombstones that wait for their age, or for a member
+     * @param credited old tombstones with credits that another replica has yet to settle; as of the last sweep
      * @param purged tombstones purged since the replica was loaded
      */
     public record TombstoneGauges(long live, long credited, long purged) {

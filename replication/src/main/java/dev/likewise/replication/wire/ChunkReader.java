@@ -91,7 +91,7 @@ public final class ChunkReader {
             RegisterKey key = new RegisterKey(
                     subjects.get(cell(chunk.getEdgeSubjectsList(), i)), Ids.check("member", chunk.getEdgeMembers(i)));
             require(seen.add(key), "a register given twice");
-            registers.add(new DecodedChunk.Row(key, register(i, micros, explicit, since)));
+            registers.add(new DecodedChunk.Row(key, register(key, i, micros, explicit, since)));
         }
         require(explicit.isEmpty(), "listed credits that belong to no register");
         require(since.isEmpty(), "a since time that belongs to no register");
@@ -99,12 +99,16 @@ public final class ChunkReader {
     }
 
     private Register register(
-            int i, long micros, NavigableMap<Integer, Credits> explicit, NavigableMap<Integer, HybridTimestamp> since) {
+            RegisterKey key,
+            int i,
+            long micros,
+            NavigableMap<Integer, Credits> explicit,
+            NavigableMap<Integer, HybridTimestamp> since) {
         int flags = cell(chunk.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         ReplicaId replica = replicas.get(cell(chunk.getEdgeReplicasList(), i));
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));
-        return Columnar.register(i, flags, new Stamp(time, replica), explicit, since);
+        return Columnar.register(key, i, flags, new Stamp(time, replica), explicit, since);
     }
 
     /**

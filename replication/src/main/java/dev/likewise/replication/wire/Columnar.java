@@ -4,6 +4,7 @@ import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -55,12 +56,18 @@ final class Columnar {
 
     /** Builds the register of a row, and removes the entries that it uses from the two maps. */
     static Register register(
-            int row, int flags, Stamp stamp, Map<Integer, Credits> explicit, Map<Integer, HybridTimestamp> since) {
+            RegisterKey key,
+            int row,
+            int flags,
+            Stamp stamp,
+            Map<Integer, Credits> explicit,
+            Map<Integer, HybridTimestamp> since) {
         boolean present = (flags & ABSENT) == 0;
         Credits credits = (flags & EXPLICIT_CREDITS) != 0
                 ? explicit.remove(row)
                 : present ? Credits.of(stamp.replica(), 1) : Credits.NONE;
         require(credits != null, "a register whose listed credits are missing");
+        require(credits.sum() <= 1 || key.isBase(), "a user who counts more than once");
         return new Register(stamp, present, credits, Objects.requireNonNullElse(since.remove(row), stamp.time()));
     }
 

@@ -109,9 +109,9 @@ public final class RecordReader {
         int flags = cell(record.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
-        Register register = Columnar.register(i, flags, new Stamp(time, origin), explicit, since);
-        return new DecodedRecord.Tap(
-                key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i), register, (flags & REFRESH) == 0);
+        RegisterKey key = key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i);
+        Register register = Columnar.register(key, i, flags, new Stamp(time, origin), explicit, since);
+        return new DecodedRecord.Tap(key, register, (flags & REFRESH) == 0);
     }
 
     private NavigableMap<Integer, Credits> readCredits() {

@@ -25,11 +25,14 @@ class CountingTest {
     private static final Subject POST = KEY.subject();
 
     private final StepState step = Steps.begin(TestReplica.of("a"), Steps.at(1));
+    private final OwnLog log =
+            new OwnLog(A, 1 << 18, new Rules(), new HybridClock(0, HybridTimestamp.ZERO), LogPosition.START);
     private final Counting counting = new Counting(
             A,
             new Rules(),
             new RetiredColumns(A, new Rules(), TestReplica.of("a").reader(), Set.of(GONE)),
-            new OwnLog(A, 1 << 18, new Rules(), new HybridClock(0, HybridTimestamp.ZERO), LogPosition.START));
+            new ColumnPurging(A, new Rules(), TestReplica.of("a").reader(), log),
+            log);
     private long micros;
 
     CountingTest() {

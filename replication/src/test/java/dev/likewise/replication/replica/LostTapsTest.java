@@ -2,10 +2,12 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -189,7 +191,8 @@ class LostTapsTest {
     }
 
     private static Input.Tap again(String user, boolean present, Stamp stamp) {
-        return new Input.Tap(new LostTaps.Tap(RegisterKey.like("p", user), present, stamp));
+        return new Input.Tap(
+                new LostTaps.Tap(RegisterKey.like("p", user), CountingRule.tap(Register.NEVER, present, stamp)));
     }
 
     private static TapResult result(Outcome outcome) {

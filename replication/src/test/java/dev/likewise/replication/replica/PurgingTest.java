@@ -5,16 +5,14 @@ import static dev.likewise.replication.replica.ForgetfulCluster.B;
 import static dev.likewise.replication.replica.ForgetfulCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ReplicaSettings.PurgeSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
-import dev.likewise.replication.store.StoredRegister;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -89,34 +87,6 @@ class PurgingTest {
         assertThat(alone.view().tombstones().purged()).isEqualTo(unlikes);
     }
 
-    @Test
-    void whatOthersCreditsHangOnIsReadOnce() {
-        int unlikes = 100;
-        TestReplica alone = new TestReplica(A, sweepingOften(), new Rules());
-        alone.step(Steps.at(0), new Input.AllMet());
-        for (int i = 0; i < unlikes; i++) {
-            RegisterKey key = RegisterKey.like("p", "u" + i);
-            alone.draft()
-                    .put(
-                            key,
-                            StoredRegister.of(
-                                    new Register(new Stamp(HybridTimestamp.ofMicros(1), B), true, Credits.of(B, 1)), 1))
-                    .commit();
-        }
-        alone.restart();
-        alone.step(Steps.at(0), new Input.AllMet());
-        for (int i = 0; i < unlikes; i++) {
-            alone.step(Steps.at(i), Steps.unlike("p", "u" + i));
-        }
-        alone.step(Steps.at(2 * AGE_MILLIS), new Input.Tick(), new Input.Proceed());
-        long before = alone.registersRead;
-        for (int i = 1; i <= 50; i++) {
-            alone.step(Steps.at(2 * AGE_MILLIS + 100L * i), new Input.Tick(), new Input.Proceed());
-        }
-        assertThat(alone.registersRead - before).isLessThanOrEqualTo(50);
-        assertThat(alone.view().tombstones()).isEqualTo(new TombstoneGauges(0, unlikes, 0));
-    }
-
     /** All shards tick in one step, but they take turns to proceed. */
     @Test
     void aTickOnlyAsksForThePieceOfASweep() {
@@ -178,18 +148,23 @@ class PurgingTest {
     }
 
     @Test
-    void tombstoneWithCreditsStays() {
+    void tombstoneWithCreditsIsSettledByItsWriterAndThenPurged() {
         three();
         forgetful.like(A, "p", "x");
         forgetful.settle();
         forgetful.unlike(B, "p", "x");
         forgetful.settle();
-        cluster.pass(10 * AGE_MILLIS);
-        assertThat(forgetful.tombstones(A)).isOne();
+        cluster.freeze(B);
+        cluster.pass(2 * AGE_MILLIS);
         assertThat(cluster.get(A).view().tombstones()).isEqualTo(new TombstoneGauges(0, 1, 0));
-        forgetful.like(B, "p", "x");
+        cluster.thaw(B);
         forgetful.settle();
-        assertThat(forgetful.tombstones(A)).isZero();
+        for (TestReplica replica : cluster.all()) {
+            assertThat(replica.storedRegisters()).isEmpty();
+            assertThat(replica.view().tombstones()).isEqualTo(new TombstoneGauges(0, 0, 1));
+            assertThat(replica.column("p", A)).isEqualTo(new PnCounter(1, 1));
+            assertThat(replica.column("p", B)).isEqualTo(new PnCounter(1, 1));
+        }
         cluster.assertAgreement();
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
@@ -126,6 +127,38 @@ public enum BrokenRule {
         @Override
         boolean isForgettable(Register tombstone) {
             return true;
+        }
+    }),
+    NEVER_SETTLED(new Rules() {
+        @Override
+        boolean settles(ReplicaId self, ReplicaId settler) {
+            return false;
+        }
+    }),
+    /** Settling takes a stamp from the clock, as a new unlike would. */
+    SETTLED_BY_THE_CLOCK(new Rules() {
+        @Override
+        Register settled(Register tombstone, ReplicaId self, HybridTimestamp clock) {
+            return new Register(new Stamp(clock, self), false, Credits.NONE);
+        }
+    }),
+    /** A tap may take the time that belongs to the settling of its tombstone. */
+    SETTLING_TIME_TAKEN(new Rules() {
+        @Override
+        HybridTimestamp lastTime(Register held) {
+            return held.stamp().time();
+        }
+    }),
+    COLUMNS_PURGED_EARLY(new Rules() {
+        @Override
+        boolean hasColumns(VersionVector reported, VersionVector appliedWithColumns) {
+            return true;
+        }
+    }),
+    PURGED_COLUMN_BEGINS_AT_ZERO(new Rules() {
+        @Override
+        PnCounter continuesAt(PnCounter purged) {
+            return PnCounter.ZERO;
         }
     }),
     PURGE_UNSTABLE(new Rules() {

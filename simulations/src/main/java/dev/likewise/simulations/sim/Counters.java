@@ -37,6 +37,9 @@ final class Counters {
         /** Commits that trim a log. */
         TRIMS("trims"),
         PURGES("purges"),
+        /** Tombstones that were written again without their credits. */
+        SETTLED("settled"),
+        COLUMNS_PURGED("columns purged"),
         SNAPSHOTS_ASKED("snapshots asked"),
         SNAPSHOTS_SERVED("served"),
         SNAPSHOTS_MERGED("merged"),

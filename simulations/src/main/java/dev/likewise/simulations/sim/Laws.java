@@ -8,6 +8,7 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +40,7 @@ final class Laws implements World.Judge {
         history = new History(world.shards());
         commits = new CommitLaws(world, this);
         messages = new MessageLaws(world, this);
-        taps = new TapLaws(world, history);
+        taps = new TapLaws(world, history, commits.purges);
         counts = new CountLaws(world);
         for (int node = 0; node < world.plan.nodes(); node++) {
             durable.add(new ArrayList<>(Collections.nCopies(world.shards(), VersionVector.EMPTY)));
@@ -123,6 +124,11 @@ final class Laws implements World.Judge {
                 requireHistory(other, shard, other.store().shard(shard).state().applied(), "a node's vector");
             }
         }
+    }
+
+    /** How often a replica has settled a tombstone or purged a column. */
+    long chores() {
+        return world.counters.of(Counter.SETTLED) + world.counters.of(Counter.COLUMNS_PURGED);
     }
 
     /** Lets a test see all released outcomes. */

@@ -184,8 +184,8 @@ final class MessageLaws {
     // ---- frames and links ----
 
     /** From now on nodes may send only heartbeats and digests. */
-    void expectQuiet() {
-        quiet = true;
+    void expectQuiet(boolean expected) {
+        quiet = expected;
     }
 
     void written(SimNetwork.End end, Frame frame) {

@@ -1,30 +1,39 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * When a node may purge a tombstone. The disks of all nodes decide, not what the node has heard. Afterwards nothing
- * that the tombstone replaced may come back, at any node.
+ * that the tombstone replaced may come back, at any node. Also when a node may settle a tombstone, or purge a column.
  */
 final class PurgeLaws {
     private record Purge(int node, int shard, RegisterKey key, Stamp stamp, long carried) {}
+
+    private record PurgedColumn(int shard, Subject subject, ReplicaId replica, PnCounter last) {}
 
     private final World world;
     private final Laws laws;
@@ -33,6 +42,8 @@ final class PurgeLaws {
     private final List<Map<RegisterKey, NavigableMap<Stamp, TreeSet<Integer>>>> purged = new ArrayList<>();
 
     private final List<Purge> unsynced = new ArrayList<>();
+
+    private final Set<PurgedColumn> purgedColumns = new HashSet<>();
 
     PurgeLaws(World world, Laws laws) {
         this.world = world;
@@ -58,6 +69,10 @@ final class PurgeLaws {
         if (raises) {
             vector = VersionVector.merge(vector, held.head().purged());
             horizon = HybridTimestamp.max(horizon, held.head().horizon());
+        }
+        if (purgesColumns(node, commit, held)
+                && commit.state().applied().covers(commit.state().purged())) {
+            vector = VersionVector.merge(vector, commit.state().purged());
         }
         if (!commit.state().purged().equals(vector) || !commit.state().horizon().equals(horizon)) {
             throw new LawBroken(
@@ -90,25 +105,105 @@ final class PurgeLaws {
             throw new LawBroken("nothing is purged while a snapshot is pending", node, shard, write.toString());
         }
         long carried = held.stands().register(write.key()).tombstoneSeq();
-        for (SimNode other : world.nodes) {
-            // A crash of this node loses the purge together with its unsynced records.
-            VersionVector has = other == node ? held.state().applied() : laws.durable(other, shard);
-            // A node without any data gets a snapshot from after the tombstone.
-            boolean newcomer = other.isJoining() && has.equals(VersionVector.EMPTY);
-            if (!newcomer && has.seq(stamp.replica()) < carried) {
-                throw new LawBroken(
-                        "a tombstone is purged only when every member has it durably",
-                        node,
-                        shard,
-                        Story.register(register) + " in #" + carried + ", " + Story.name(other.id) + " has "
-                                + Story.vector(has));
-            }
-        }
+        requireEverywhere(
+                "a tombstone is purged only when every member has it durably", node, shard, stamp.replica(), carried);
         purged.get(shard)
                 .computeIfAbsent(write.key(), first -> new TreeMap<>())
                 .computeIfAbsent(stamp, first -> new TreeSet<>())
                 .add(node.index);
         unsynced.add(new Purge(node.index, shard, write.key(), stamp, carried));
+    }
+
+    /** Requires that all other nodes have a record. A crash of this node loses the purge together with the record. */
+    private void requireEverywhere(String law, SimNode node, int shard, ReplicaId origin, long seq) {
+        for (SimNode other : world.nodes) {
+            VersionVector has = laws.durable(other, shard);
+            // A node without any data gets a snapshot from after the record.
+            boolean newcomer = other.isJoining() && has.equals(VersionVector.EMPTY);
+            if (other != node && !newcomer && has.seq(origin) < seq) {
+                throw new LawBroken(
+                        law,
+                        node,
+                        shard,
+                        "#" + seq + " of " + Story.name(origin) + ", " + Story.name(other.id) + " has "
+                                + Story.vector(has));
+            }
+        }
+    }
+
+    /** A record has a register that no user has tapped. It must settle the newest tap that the node has applied. */
+    void settled(SimNode node, Commit commit, DecodedRecord.Tap tap) {
+        int shard = commit.shard();
+        world.counters.increment(Counter.SETTLED);
+        laws.messages.expectQuiet(false);
+        StoredRegister before = StoredRegister.NONE;
+        for (History.Log log : laws.history.logs(shard)) {
+            for (Attempt attempt : log.taps()) {
+                boolean applied = attempt.seq() <= commit.state().applied().seq(log.origin());
+                if (applied
+                        && attempt.key().equals(tap.key())
+                        && attempt.stamp().isAfter(before.register().stamp())) {
+                    before = StoredRegister.of(attempt.result().register(), attempt.seq());
+                }
+            }
+        }
+        Stamp stamp = before.register().stamp();
+        Register expected = new Register(new Stamp(stamp.time().next(), node.id), false, Credits.NONE);
+        if (!before.register().isUnsettled() || !tap.register().equals(expected) || tap.changed()) {
+            throw new LawBroken(
+                    "settling writes a tombstone with credits again: without them, and at the next time",
+                    node,
+                    shard,
+                    Story.register(before) + " became " + Story.register(tap.register()));
+        }
+        requireEverywhere(
+                "a tombstone is settled only when every member has it durably",
+                node,
+                shard,
+                stamp.replica(),
+                before.tombstoneSeq());
+    }
+
+    /** Checks the columns that a commit deletes, and returns whether there are any. */
+    private boolean purgesColumns(SimNode node, Commit commit, Expected held) {
+        long before = world.counters.of(Counter.COLUMNS_PURGED);
+        commit.columns()
+                .forEach((subject, columns) -> columns.forEach((replica, column) -> {
+                    PnCounter last = held.stands().column(subject, replica);
+                    if (column.equals(PnCounter.ZERO) && !last.equals(PnCounter.ZERO)) {
+                        purged(node, commit, new PurgedColumn(commit.shard(), subject, replica, last));
+                    }
+                }));
+        return world.counters.of(Counter.COLUMNS_PURGED) > before;
+    }
+
+    private void purged(SimNode node, Commit commit, PurgedColumn column) {
+        world.counters.increment(Counter.COLUMNS_PURGED);
+        laws.messages.expectQuiet(false);
+        History.Log log = laws.history.log(column.shard(), column.replica());
+        long seq = 1;
+        while (!column.last().equals(log.entry(seq).decoded().columns().get(column.subject()))) {
+            seq++;
+        }
+        if (column.last().net() != 0 || commit.state().purged().seq(column.replica()) < seq) {
+            throw new LawBroken(
+                    "only a column with a net of 0 is purged, within the purged vector",
+                    node,
+                    column.shard(),
+                    column.toString());
+        }
+        requireEverywhere(
+                "a column is purged only when every member has its last value",
+                node,
+                column.shard(),
+                column.replica(),
+                seq);
+        purgedColumns.add(column);
+    }
+
+    /** Whether a column may be missing, because some node has purged it at this value. */
+    boolean isPurged(int shard, Subject subject, ReplicaId replica, PnCounter last) {
+        return purgedColumns.contains(new PurgedColumn(shard, subject, replica, last));
     }
 
     /** A node writes a register: it must not be older than a tombstone that any node has purged. */

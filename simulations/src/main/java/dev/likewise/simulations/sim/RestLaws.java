@@ -99,7 +99,7 @@ final class RestLaws {
         }
     }
 
-    /** All nodes hold the same, except tombstones without credits: some nodes may have purged them, and others not. */
+    /** All nodes hold the same, except what some may have purged: tombstones without credits, columns with a net of 0. */
     static void requireEqualRows(List<SimNode> nodes, int shard) {
         NavigableMap<RegisterKey, Register> registers = registers(nodes.get(0), shard);
         NavigableMap<Subject, PnVector> columns = columns(nodes.get(0), shard);
@@ -138,8 +138,8 @@ final class RestLaws {
     private static NavigableMap<Subject, PnVector> columns(SimNode node, int shard) {
         NavigableMap<Subject, PnVector> all = new TreeMap<>();
         node.store().shard(shard).forEachColumns((subject, vector) -> {
-            if (!vector.isEmpty()) {
-                all.put(subject, vector);
+            if (!vector.counting().isEmpty()) {
+                all.put(subject, vector.counting());
             }
         });
         return all;
@@ -199,7 +199,8 @@ final class RestLaws {
                 .forEach((key, winner) -> {
                     Register held = held(key);
                     Register expected = winner.result().register();
-                    if (!held.equals(expected) && !(held.isNever() && isBare(expected))) {
+                    // An unlike may be settled, or purged.
+                    if (!held.equals(expected) && !(isBare(held) && !expected.present())) {
                         throw new LawBroken(
                                 "the last tap of each pair wins",
                                 ALL,

@@ -20,11 +20,9 @@ import java.util.TreeSet;
  * of those records and the snapshot together.
  */
 final class RowLaws {
-
     private final PurgeLaws purges;
 
     RowLaws(PurgeLaws purges) {
-
         this.purges = purges;
     }
 
@@ -99,13 +97,13 @@ final class RowLaws {
                 + (held.isMerging() ? " or of the snapshot " + Story.register(ahead) : "");
     }
 
-    private static void requireLast(
+    private void requireLast(
             SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
         PnCounter expected = held.stands().column(subject, replica);
         boolean fromChunk = held.isMerging()
                 && !replica.equals(node.id)
                 && column.equals(held.ahead().column(subject, replica));
-        if (!column.equals(expected) && !fromChunk) {
+        if (!column.equals(expected) && !fromChunk && !isPurged(shard, subject, replica, column, expected)) {
             throw new LawBroken(
                     "a column is what its own replica wrote last",
                     node,
@@ -182,10 +180,15 @@ final class RowLaws {
         }
     }
 
-    private static void column(
-            SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
+    private boolean isPurged(int shard, Subject subject, ReplicaId replica, PnCounter column, PnCounter expected) {
+        return column.equals(PnCounter.ZERO) && purges.isPurged(shard, subject, replica, expected);
+    }
+
+    private void column(SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
         PnCounter expected = held.stands().column(subject, replica);
-        if (!column.equals(expected) && !column.equals(held.ahead().column(subject, replica))) {
+        if (!column.equals(expected)
+                && !column.equals(held.ahead().column(subject, replica))
+                && !isPurged(shard, subject, replica, column, expected)) {
             throw new LawBroken(
                     "columns are what the applied records say",
                     node,

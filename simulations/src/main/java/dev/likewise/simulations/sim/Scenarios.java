@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.replica.Message;
 import dev.likewise.replication.replica.ReplicaSettings;
@@ -104,10 +105,25 @@ final class Scenarios {
                     0,
                     Scenarios::notAllMet),
             new Scenario(
-                    "credited-tombstone-stays",
-                    "an unlike of another region's like keeps its credits and is not forgotten",
+                    "credited-tombstone-is-settled",
+                    "an unlike of another region's like has credits; it waits for all members, is settled, and goes",
+                    purged(3),
+                    Scenarios::credited),
+            new Scenario(
+                    "like-while-its-tombstone-is-settled",
+                    "a region with a slow clock takes a like, while another region settles the unlike before it",
                     purged(2),
-                    Scenarios::credited));
+                    Scenarios::likeWhileSettled),
+            Scenario.ofDisasters(
+                    "tombstone-of-a-retired-writer",
+                    "the writer of a tombstone with credits is lost; another replica settles it",
+                    purged(3),
+                    Scenarios::retiredWriter),
+            new Scenario(
+                    "columns-of-a-forgotten-post",
+                    "one region deletes the columns of a post without likes, and another keeps them; then a like comes",
+                    forgetful(3, 50),
+                    Scenarios::forgottenPost));
 
     /** Scenarios about forked logs: a disk was rolled back or copied, and two nodes have written the same log. */
     private static final List<Scenario> FORKS = List.of(
@@ -478,12 +494,78 @@ final class Scenarios {
     private static void credited(Cluster cluster) {
         cluster.like(0, "x");
         cluster.run(500);
+        cluster.isolate(2);
         cluster.unlike(1, "x");
         cluster.run(20 * AGE_MICROS / 1_000);
-        cluster.require("it stays at node 0", cluster.holdsTombstone(0, "x"));
-        cluster.require("it stays at node 1", cluster.holdsTombstone(1, "x"));
+        cluster.require(
+                "it waits for node 2", cluster.register(1, "x").register().isUnsettled());
+        cluster.healLinks();
+        cluster.await("all nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.isForgotten("x"));
+        cluster.require("one node has settled it", cluster.counter(Counter.SETTLED) == 1);
         cluster.converge();
         cluster.requireCounts(0);
+    }
+
+    /** Node 1 has the larger id, so it would win against a like with the same time. */
+    private static void likeWhileSettled(Cluster cluster) {
+        cluster.world.node(1).clock.setSkew(60_000_000);
+        cluster.like(0, "x");
+        cluster.run(500);
+        cluster.unlike(1, "x");
+        cluster.await("node 0 has the unlike", LIMIT_MILLIS, () -> cluster.holdsTombstone(0, "x"));
+        // Node 0 still reports that it has the unlike, and hears nothing more from node 1.
+        cluster.world.network.cuts.cut(1, 0);
+        cluster.await("node 1 settles", LIMIT_MILLIS, () -> cluster.counter(Counter.SETTLED) == 1);
+        cluster.cut(0, 1);
+        cluster.like(0, "x");
+        cluster.run(500);
+        cluster.converge();
+        cluster.requireCounts(1);
+    }
+
+    private static void retiredWriter(Cluster cluster) {
+        ReplicaId writer = cluster.world.node(2).id;
+        cluster.like(1, "x");
+        cluster.run(500);
+        cluster.unlike(2, "x");
+        cluster.await("the unlike has arrived", LIMIT_MILLIS, () -> cluster.holdsTombstone(0, "x"));
+        cluster.lose(2);
+        cluster.run(10 * AGE_MICROS / 1_000);
+        cluster.require(
+                "it waits for its writer", cluster.register(0, "x").register().isUnsettled());
+        cluster.retire(1, writer);
+        cluster.await(
+                "both nodes purge the tombstone",
+                LIMIT_MILLIS,
+                () -> cluster.register(0, "x").isNone()
+                        && cluster.register(1, "x").isNone());
+        cluster.converge();
+        cluster.requireMemberCounts(0);
+    }
+
+    private static void forgottenPost(Cluster cluster) {
+        Subject post = Subject.post(Cluster.POST);
+        cluster.like(0, "x");
+        cluster.run(500);
+        cluster.isolate(2);
+        cluster.unlike(0, "x");
+        cluster.run(500);
+        cluster.world.node(0).process().purgeColumns(post);
+        cluster.run(1_000);
+        cluster.require(
+                "the columns wait for node 2", !cluster.shard(0).columns(post).isEmpty());
+        cluster.healLinks();
+        cluster.await(
+                "node 0 deletes them",
+                LIMIT_MILLIS,
+                () -> cluster.shard(0).columns(post).isEmpty());
+        cluster.crash(0);
+        cluster.boot(0);
+        cluster.run(1_000);
+        cluster.like(0, "y");
+        cluster.run(500);
+        cluster.converge();
+        cluster.requireCounts(1);
     }
 
     // ---- forked logs ----

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver;
@@ -248,6 +249,13 @@ final class SimProcess implements LinkDriver {
 
     void deliver(Input.Tap tap) {
         run(() -> deliver(world.shardOf(tap.key()), tap));
+    }
+
+    /** Asks the shards of a subject to delete its columns, as a node does for a forgotten post. */
+    void purgeColumns(Subject subject) {
+        for (int shard : world.plan.placement().shardsOf(subject)) {
+            run(() -> deliver(shard, new Input.PurgeColumns(subject)));
+        }
     }
 
     void answer(Outcome durable) {

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.simulations.sim.Counters.Counter;
 import java.util.List;
@@ -15,6 +16,8 @@ class Simulation {
     private static final long STEP_MILLIS = 50;
     private static final long SETTLE_MILLIS = 1_000;
     private static final long QUIET_MILLIS = 1_000;
+
+    private static final int FORGOTTEN_POSTS = 40;
 
     final World world;
     final Workload workload;
@@ -43,6 +46,7 @@ class Simulation {
         bootLater(world.nodes.stream().filter(SimNode::isJoining).toList(), joins);
         Seeded reading = joins.split();
         consumers.forEach(consumer -> consumer.start(reading.split()));
+        forgetPosts(joins.split());
         workload.start();
         faults.start();
         runFor(world.plan.safetyMillis());
@@ -58,6 +62,19 @@ class Simulation {
 
     final void bootLater(List<SimNode> nodes, Seeded random) {
         nodes.forEach(node -> world.time.afterMillis(random.between(0, world.plan.safetyMillis()), node::boot));
+    }
+
+    /** Asks nodes at random times to delete the columns of a post. They must know themselves when that is safe. */
+    final void forgetPosts(Seeded random) {
+        for (int i = 0; i < FORGOTTEN_POSTS; i++) {
+            SimNode node = random.pick(world.nodes);
+            Subject post = Subject.post("p" + random.below(world.plan.work().posts()));
+            world.time.afterMillis(random.between(0, world.plan.safetyMillis()), () -> {
+                if (node.process() != null) {
+                    node.process().purgeColumns(post);
+                }
+            });
+        }
     }
 
     final void runFor(long millis) {
@@ -92,12 +109,17 @@ class Simulation {
             awaitRest(() -> rest.isAtRest(present));
             absentee.boot();
         }
-        awaitRest(rest::isAtRest);
+        // Settling and purging columns write records without a tap. Each of them ends a rest.
+        long chores;
+        do {
+            awaitRest(rest::isAtRest);
+            chores = world.laws.chores();
+            rest.check();
+            awaitFreshness();
+            awaitHomes();
+            expectQuiet(chores);
+        } while (chores != world.laws.chores());
         rest.check();
-        awaitFreshness();
-        expectQuiet();
-        rest.check();
-        awaitHomes();
         consumers.forEach(FeedConsumer::finish);
         countEvents();
     }
@@ -156,14 +178,16 @@ class Simulation {
      * Waits for the last acknowledgements, for dials from before the heal, and for one more dial to each dead address.
      * After the next heartbeat every node knows what every other node has, and only heartbeats and digests may be sent.
      */
-    private void expectQuiet() {
+    private void expectQuiet(long chores) {
         Plan.Links links = world.plan.links();
         runFor(SETTLE_MILLIS
                 + SimNetwork.TIMEOUT_MAX_MICROS / 1_000
                 + 2 * links.heartbeatMillis()
                 + links.redialMaxMillis());
-        world.laws.messages.expectQuiet();
-        runFor(QUIET_MILLIS);
+        if (chores == world.laws.chores()) {
+            world.laws.messages.expectQuiet(true);
+            runFor(QUIET_MILLIS);
+        }
     }
 
     /** What each shard of each node holds, for a failure's report. */
@@ -249,6 +273,7 @@ class Simulation {
             world.nodes.subList(machines, world.nodes.size()).forEach(SimNode::vanish);
             boot();
             bootLater(world.nodes.subList(world.plan.founders(), machines), boots);
+            forgetPosts(boots.split());
             workload.start();
             faults.start();
             world.disasters.start();

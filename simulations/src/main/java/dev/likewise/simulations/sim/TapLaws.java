@@ -21,13 +21,15 @@ import java.util.Map;
 final class TapLaws {
     private final World world;
     private final History history;
+    private final PurgeLaws purges;
 
     /** By node and key, the highest stamp that was answered. */
     private final List<Map<RegisterKey, Stamp>> answered = new ArrayList<>();
 
-    TapLaws(World world, History history) {
+    TapLaws(World world, History history, PurgeLaws purges) {
         this.world = world;
         this.history = history;
+        this.purges = purges;
         for (int node = 0; node < world.plan.nodes(); node++) {
             answered.add(new HashMap<>());
         }
@@ -66,7 +68,7 @@ final class TapLaws {
         require(stamp.time().compareTo(horizon) > 0, "no tap is stamped at or below the horizon", node, shard, attempt);
     }
 
-    /** The step's own records hold all written taps of the step, in order. */
+    /** The step's own records hold all written taps of the step, in order. Settled tombstones come after them. */
     void committed(SimNode node, Commit commit, List<Outcome.Reply> replies) {
         int shard = commit.shard();
         History.Log log = history.log(shard, node.id);
@@ -77,7 +79,11 @@ final class TapLaws {
         for (StoredRecord record : commit.records()) {
             if (record.origin().equals(node.id)) {
                 for (DecodedRecord.Tap tap : log.entry(record.seq()).decoded().taps()) {
-                    recorded(node, shard, log, record.seq(), tap, written.next());
+                    if (written.hasNext()) {
+                        recorded(node, shard, log, record.seq(), tap, written.next());
+                    } else {
+                        purges.settled(node, commit, tap);
+                    }
                 }
             }
         }

@@ -1245,6 +1245,98 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/import:
+    post:
+      operationId: importLines
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Add likes with their dates, base counts and settings. Sending lines again changes nothing.
+      description: |
+        Up to 10,000 lines and 8 MiB. If one line is bad, the answer is 400 and names it, and nothing is written. A node
+        that joins, or has many waiting taps, answers 503.
+      parameters:
+        - name: dry_run
+          in: query
+          description: only compare the lines with what the node has
+          schema:
+            type: string
+            enum: ["true", "false"]
+        - name: dumped_us
+          in: query
+          description: >-
+            When the source was read, in microseconds since 1970. If the node has purged a newer unlike, it adds no line
+            and says `too_old`. Without this parameter, the node does not check that.
+          schema:
+            type: integer
+            format: int64
+            minimum: 0
+            maximum: 4503599627370495
+      requestBody:
+        content:
+          application/x-ndjson:
+            schema:
+              description: lines of JSON; `contentSchema` describes one line
+              type: string
+              contentMediaType: application/x-ndjson
+              contentSchema:
+                $ref: "#/components/schemas/DumpLine"
+      responses:
+        "200":
+          description: all added lines are durable
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ImportOutcomes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/export:
+    get:
+      operationId: exportLines
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: One page of all likes, base counts and settings. A page may be empty although more pages follow.
+      parameters:
+        - name: cursor
+          in: query
+          description: the `Likewise-Next-Cursor` of the previous page
+          schema:
+            type: string
+      responses:
+        "200":
+          description: up to 10,000 lines
+          headers:
+            Likewise-Next-Cursor:
+              description: missing on the last page
+              schema:
+                type: string
+          content:
+            application/x-ndjson:
+              schema:
+                description: lines of JSON; `contentSchema` describes one line
+                type: string
+                contentMediaType: application/x-ndjson
+                contentSchema:
+                  $ref: "#/components/schemas/DumpLine"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/audit:
     post:
       operationId: startAudit
@@ -2051,6 +2143,9 @@ components:
           type: string
         count:
           $ref: "#/components/schemas/Count"
+        base_count:
+          description: the part of the count that was imported without users; missing if there is none
+          type: integer
         raw:
           description: the sum itself, which may be below zero for a moment
           type: integer
@@ -2726,6 +2821,42 @@ components:
         replica:
           type: string
           description: the whole id of a replica
+    DumpLine:
+      description: >-
+        A like has `post` and `user`. A base count has `post` and `base_count`. The setting `author` has `post` and
+        `user`, `hide_count` has `post`, and `hide_counts` has `user`. No user is called U+10FFFF.
+      type: object
+      required: [date_us]
+      additionalProperties: false
+      properties:
+        post:
+          $ref: "#/components/schemas/Id"
+        user:
+          $ref: "#/components/schemas/Id"
+        date_us:
+          description: microseconds since 1970
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 4503599627370495
+        base_count:
+          description: likes whose users nobody knows; it replaces an older base count, and 0 removes that
+          type: integer
+          minimum: 0
+          maximum: 500000000
+        setting:
+          type: string
+          enum: [author, hide_count, hide_counts]
+    ImportOutcomes:
+      type: object
+      required: [outcomes]
+      properties:
+        outcomes:
+          description: one for each line, in order; `missing` is what a dry run says instead of `added`
+          type: array
+          items:
+            type: string
+            enum: [added, missing, there, other_date, overruled, forgotten, too_old, future]
     BackupName:
       type: object
       required: [name]
@@ -2901,6 +3032,9 @@ components:
         subjects:
           type: integer
         registers:
+          type: integer
+        base_likes:
+          description: the sum of the base counts that were read; missing if there is none
           type: integer
     AuditFinding:
       type: object

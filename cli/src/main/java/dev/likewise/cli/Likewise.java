@@ -8,6 +8,8 @@ import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
 import dev.likewise.cli.command.EventsCommand;
 import dev.likewise.cli.command.ExplainCommand;
+import dev.likewise.cli.command.ExportCommand;
+import dev.likewise.cli.command.ImportCommand;
 import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.LinkCommand;
 import dev.likewise.cli.command.ListCommand;
@@ -101,6 +103,8 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new BackupCommand(shell))
                 .addSubcommand(new RestoreCommand(shell))
                 .addSubcommand(new SalvageCommand(shell))
+                .addSubcommand(new ImportCommand(shell))
+                .addSubcommand(new ExportCommand(shell))
                 .addSubcommand(new ReplayCommand(shell))
                 .addSubcommand(new TokenCommand(shell))
                 .addSubcommand(new DoctorCommand(shell))

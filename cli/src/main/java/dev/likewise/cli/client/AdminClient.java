@@ -2,6 +2,8 @@ package dev.likewise.cli.client;
 
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.api.DumpLine;
+import dev.likewise.node.api.DumpLine.Outcome;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
@@ -14,11 +16,14 @@ import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The admin port of one node. Safe for all threads. Every call blocks, and throws {@link Unreachable} or
@@ -26,6 +31,9 @@ import java.util.function.Consumer;
  */
 public final class AdminClient implements AutoCloseable {
     private static final int NOT_FOUND = 404;
+    private static final Duration IMPORT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Map<String, Outcome> OUTCOMES =
+            Arrays.stream(Outcome.values()).collect(Collectors.toMap(Outcome::label, outcome -> outcome));
 
     private final Caller caller;
     private final Who who;
@@ -147,6 +155,44 @@ public final class AdminClient implements AutoCloseable {
     public Answer<Backup> backUp(String name, Duration within) {
         return caller.send(post("backup", Map.of("name", name)), within, json -> json.as(Backup.class));
     }
+
+    /**
+     * Imports lines, or only compares them.
+     *
+     * @param ndjson from {@link DumpLine#encode}
+     * @param dumpedMicros the time of the dump; empty to add lines whatever their age
+     * @return the outcome of each line
+     */
+    public List<Outcome> importLines(byte[] ndjson, boolean dryRun, OptionalLong dumpedMicros) {
+        HttpCall call = who.call("POST", "v1", "admin", "import").withQuery("dry_run", Boolean.toString(dryRun));
+        dumpedMicros.ifPresent(micros -> call.withQuery("dumped_us", Long.toString(micros)));
+        return caller.send(
+                        call.withLines(ndjson),
+                        IMPORT_TIMEOUT,
+                        json -> json.texts("outcomes").stream()
+                                .map(AdminClient::outcome)
+                                .toList())
+                .value();
+    }
+
+    private static Outcome outcome(String label) {
+        Outcome outcome = OUTCOMES.get(label);
+        if (outcome == null) {
+            throw new JsonException("an unknown outcome of a line");
+        }
+        return outcome;
+    }
+
+    /** @param cursor {@link ExportPage#next} of the page before; empty for the first page */
+    public ExportPage export(Optional<String> cursor) {
+        HttpCall call = get("v1", "admin", "export");
+        cursor.ifPresent(text -> call.withQuery("cursor", text));
+        return caller.sendForText(
+                call, answer -> new ExportPage(DumpLine.decode(answer.body()), answer.header("Likewise-Next-Cursor")));
+    }
+
+    /** @param next empty on the last page */
+    public record ExportPage(List<DumpLine> lines, Optional<String> next) {}
 
     /** Puts a fault on the link to a peer. */
     public void putLink(String peer, Map<String, ?> fault) {

@@ -49,6 +49,12 @@ public final class HttpCall {
         return withHeader("Content-Type", "application/json");
     }
 
+    /** @param ndjson in UTF-8; it is not copied */
+    public HttpCall withLines(byte[] ndjson) {
+        body = ndjson;
+        return withHeader("Content-Type", "application/x-ndjson");
+    }
+
     public static boolean isPrintableAscii(String text) {
         return text.chars().allMatch(c -> c >= 0x20 && c < 0x7F);
     }

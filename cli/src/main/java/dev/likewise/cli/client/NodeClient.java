@@ -205,6 +205,18 @@ public final class NodeClient implements AutoCloseable {
                 .value();
     }
 
+    /** The base count of a post; 0 also if the node does not show it to this caller. */
+    public long baseCount(Who who, String post) {
+        try {
+            return vector(who, post).value().baseCount();
+        } catch (Refused e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            return 0;
+        }
+    }
+
     @Override
     public void close() {
         caller.close();

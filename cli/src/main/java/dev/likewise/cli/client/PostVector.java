@@ -15,18 +15,20 @@ import java.util.TreeSet;
  * @param hidden whether the caller may not see the count; then everything else is empty
  * @param count the count that the node serves
  * @param raw the sum of the columns, which can be negative for a moment
+ * @param baseCount the part of the count that was imported without users
  * @param columns by replica
  */
-public record PostVector(boolean hidden, long count, long raw, NavigableMap<String, Column> columns) {
+public record PostVector(boolean hidden, long count, long raw, long baseCount, NavigableMap<String, Column> columns) {
     static PostVector of(JsonObject json) {
         if (json.optionalFlag("hidden")) {
-            return new PostVector(true, 0, 0, new TreeMap<>());
+            return new PostVector(true, 0, 0, 0, new TreeMap<>());
         }
         NavigableMap<String, Column> columns = new TreeMap<>();
         json.objects("regions", region -> region.objects("replicas", Column::of))
                 .values()
                 .forEach(columns::putAll);
-        return new PostVector(false, json.number("count"), json.number("raw"), columns);
+        long base = json.has("base_count") ? json.number("base_count") : 0;
+        return new PostVector(false, json.number("count"), json.number("raw"), base, columns);
     }
 
     /** What one replica has counted for a post. */

@@ -219,8 +219,10 @@ public final class AuditCommand extends ClientCommand {
         AuditReport.Totals totals = report.totals();
         long registers =
                 report.shards().stream().mapToLong(AuditedShard::registers).sum();
+        long base = report.shards().stream().mapToLong(AuditedShard::baseLikes).sum();
         String read = Text.count(registers, "register") + " in "
                 + Text.count(report.shards().size(), "shard")
+                + (base == 0 ? "" : ", " + Text.count(base, "like") + " in base counts")
                 + (totals.inFlight() == 0 ? "" : ", " + totals.inFlight() + " in flight");
         if (report.isClean()) {
             return audit.label() + " is clean: " + read;

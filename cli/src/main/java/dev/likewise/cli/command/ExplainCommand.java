@@ -61,9 +61,19 @@ public final class ExplainCommand extends ClientCommand {
             output.json(json(survey, registers));
         } else {
             print(survey, registers, output);
+            if (survey.isComplete() && !registers.winner().present()) {
+                noteBaseCount(nodes.get(0).baseCount(who, post), output);
+            }
         }
         survey.failIfIncomplete();
         return registers.agree() ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private void noteBaseCount(long base, Output output) {
+        if (base > 0) {
+            output.note(Text.printable(post) + " has a base count of " + Text.grouped(base)
+                    + ": likes that were imported without users. An old like of this user may be among them");
+        }
     }
 
     private void print(Survey<Edge> survey, Registers registers, Output output) {

@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Time;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
@@ -54,6 +55,25 @@ final class Polling {
             throw outage;
         }
         return answer;
+    }
+
+    /** The answer of a node that may be busy or away. This repeats the question until the time is over. */
+    <T> T patiently(Supplier<T> question, Consumer<Failure> firstFailure) {
+        for (boolean first = true; ; first = false) {
+            try {
+                return question.get();
+            } catch (Failure e) {
+                if (!e.isTemporary()
+                        || waited().compareTo(atMost) >= 0
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (first) {
+                    firstFailure.accept(e);
+                }
+                time.pause(first ? FIRST_PAUSE : LONGEST_PAUSE);
+            }
+        }
     }
 
     Duration waited() {

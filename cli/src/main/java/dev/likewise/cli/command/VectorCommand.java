@@ -144,7 +144,10 @@ public final class VectorCommand extends ClientCommand {
             return;
         }
         String raw = vector.raw() == vector.count() ? "" : " (the sum is " + vector.raw() + ")";
-        output.line(post + " at " + answer.label() + ": " + Text.count(vector.count(), "like") + raw);
+        String base = vector.baseCount() == 0
+                ? ""
+                : ", with a base count of " + Text.grouped(vector.baseCount()) + " (imported without users)";
+        output.line(post + " at " + answer.label() + ": " + Text.count(vector.count(), "like") + raw + base);
         Table table = new Table("  REGION", "REPLICA", "LIKES", "UNLIKES", "NET", "");
         vector.columns()
                 .forEach((replica, column) -> table.row(

@@ -11,9 +11,11 @@ import dev.likewise.cli.shell.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Waits until the regions agree, then compares every post in every region with the trace.
@@ -26,6 +28,7 @@ final class Verifier {
     private final List<NodeClient> nodes;
     private final Time time;
     private final Duration settle;
+    private final Set<String> baseIsKnown = new HashSet<>();
 
     /** @param settle how long regions must agree on a wrong count before it is reported */
     Verifier(List<NodeClient> nodes, Time time, Duration settle) {
@@ -37,6 +40,7 @@ final class Verifier {
     /** @param atMost how long to wait for agreement */
     Verification verify(Outcome outcome, Duration atMost) {
         long start = time.nanos();
+        Map<String, Long> expected = new LinkedHashMap<>(outcome.likes());
         long unchangedSince = start;
         List<Map<String, Long>> shownBefore = List.of();
         while (true) {
@@ -46,19 +50,36 @@ final class Verifier {
             if (!answers.isEmpty()) {
                 List<Map<String, Long>> shown =
                         answers.stream().map(Verifier::counts).toList();
+                if (timeIsUp || shown.stream().distinct().count() == 1) {
+                    addBaseCounts(expected, shown.get(0));
+                }
                 long now = time.nanos();
                 if (!shown.equals(shownBefore)) {
                     unchangedSince = now;
                     shownBefore = shown;
                 }
                 Verification result =
-                        Verification.of(outcome.likes(), Answer.labels(answers), shown, Duration.ofNanos(now - start));
+                        Verification.of(expected, Answer.labels(answers), shown, Duration.ofNanos(now - start));
                 boolean settled = result.agree() && now - unchangedSince >= settle.toNanos();
                 if (result.isRight() || settled || timeIsUp) {
                     return result;
                 }
             }
             time.pause(PAUSE);
+        }
+    }
+
+    /** A count includes the post's base count, but a trace does not. Asks once for each post that shows too many. */
+    private void addBaseCounts(Map<String, Long> expected, Map<String, Long> shown) {
+        try {
+            for (Map.Entry<String, Long> post : expected.entrySet()) {
+                if (shown.getOrDefault(post.getKey(), -1L) > post.getValue() && !baseIsKnown.contains(post.getKey())) {
+                    post.setValue(post.getValue() + nodes.get(0).baseCount(Who.ANONYMOUS, post.getKey()));
+                    baseIsKnown.add(post.getKey());
+                }
+            }
+        } catch (Unreachable | Refused e) {
+            // The next round asks again, or reports the node.
         }
     }
 

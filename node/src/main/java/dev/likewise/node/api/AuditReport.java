@@ -78,8 +78,14 @@ public record AuditReport(
      * @param vector the records that the snapshot had applied
      * @param subjects subjects that were read
      * @param registers registers that were read
+     * @param baseLikes the sum of the base counts: likes that the counts include, but no list of likers
      */
-    public record AuditedShard(int shard, VersionVector vector, long subjects, long registers) {}
+    public record AuditedShard(
+            int shard,
+            VersionVector vector,
+            long subjects,
+            long registers,
+            @Omit(when = "0") long baseLikes) {}
 
     /**
      * Numbers of findings, listed or not.

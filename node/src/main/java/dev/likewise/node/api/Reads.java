@@ -4,6 +4,7 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.List;
@@ -50,6 +51,14 @@ public interface Reads {
      * @param max how many at most, from 1 to 1,001
      */
     List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max);
+
+    /**
+     * Registers of one shard in the order of their keys, with tombstones; as fresh as {@link #members}.
+     *
+     * @param after the last key of the page before; empty for the first page
+     * @param max how many at most; fewer come only at the end
+     */
+    List<KeyedRegister> registersOf(int shard, Optional<RegisterKey> after, int max);
 
     /** Is told that a displayed value may have changed. Runs on the sync stage, so it must not block. */
     interface CountWatch {

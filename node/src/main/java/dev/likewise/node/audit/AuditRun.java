@@ -310,6 +310,7 @@ final class AuditRun {
         private boolean registerLost;
         private long subjects;
         private long registers;
+        private long baseLikes;
 
         ShardAudit(int shard, PinnedShard pinned) {
             this.shard = shard;
@@ -330,6 +331,7 @@ final class AuditRun {
             List<MemberRow> absent = new ArrayList<>();
             for (KeyedRegister row : some) {
                 sum.add(row.stored().register());
+                baseLikes += row.key().isBase() ? row.stored().register().weight() : 0;
                 MemberRow memberRow =
                         MemberRow.of(row.key(), row.stored().register().since());
                 (row.stored().register().present() ? present : absent).add(memberRow);
@@ -366,7 +368,7 @@ final class AuditRun {
 
         /** How much of the shard was read. */
         AuditedShard read() {
-            return new AuditedShard(shard, applied(), subjects, registers);
+            return new AuditedShard(shard, applied(), subjects, registers, baseLikes);
         }
     }
 

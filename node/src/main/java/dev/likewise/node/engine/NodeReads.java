@@ -19,6 +19,7 @@ import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardMoment.SubjectColumns;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
@@ -158,6 +159,15 @@ final class NodeReads implements Reads, EventLog, Receipts {
     @Override
     public List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
         return recovery.current().read(store -> store.memberRows(user, Relation.LIKE, after, max));
+    }
+
+    @Override
+    public List<KeyedRegister> registersOf(int shard, Optional<RegisterKey> after, int max) {
+        return recovery.current().read(store -> {
+            try (ShardMoment moment = store.shard(shard).moment()) {
+                return moment.registers(after, max);
+            }
+        });
     }
 
     @Override

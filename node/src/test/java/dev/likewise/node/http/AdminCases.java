@@ -1,23 +1,30 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Member;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups.BackupException;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.DumpLine;
 import dev.likewise.node.api.Faults.LinkFault;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The admin port, as it goes well and as only it can go wrong. */
 final class AdminCases {
     private static final String AUDITS = "/v1/admin/audits/";
+    private static final String IMPORT = "/v1/admin/import";
+    private static final String EXPORT = "/v1/admin/export";
     private static final String LINK = "/v1/admin/links/{peer}";
 
     private AdminCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(looks(), retirements(), backups(), audits(), faults()).flatMap(List::stream);
+        return Stream.of(looks(), retirements(), backups(), moves(), audits(), faults())
+                .flatMap(List::stream);
     }
 
     private static ApiCase look(String path) {
@@ -87,6 +94,55 @@ final class AdminCases {
                 failing(backup, BackupException.Reason.RUNNING).refused(409, "backup-running"),
                 failing(backup, BackupException.Reason.REFUSED).refused(409, "backup-refused"),
                 failing(backup, BackupException.Reason.FAILED).refused(503, "backup-failed"));
+    }
+
+    private static List<ApiCase> moves() {
+        String lines = """
+                {"post":"p1","user":"u1","date_us":1500000000000000}
+                {"post":"p1","base_count":40,"date_us":1500000000000000}
+                {"post":"p1","user":"u2","setting":"author","date_us":1500000000000000}
+                """;
+        Consumer<RunningNode> imported = running -> {
+            try {
+                DatedTaps.write(
+                        running.node,
+                        DumpLine.decode(Ids.utf8(lines)).stream()
+                                .map(DumpLine::tap)
+                                .toList());
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        };
+        ApiCase in = ApiCase.of("an import", "POST", IMPORT, IMPORT + "?dry_run=false&dumped_us=1600000000000000")
+                .sending("application/x-ndjson", lines);
+        ApiCase out = ApiCase.of("an export", "GET", EXPORT, EXPORT).after(imported);
+        return List.of(
+                in,
+                in.named("an import with an unclear dry run")
+                        .to(IMPORT + "?dry_run=1")
+                        .refusedFor("dry_run"),
+                in.named("an import for the reserved user")
+                        .sending("application/x-ndjson", "{\"post\":\"p1\",\"user\":\"\\uDBFF\\uDFFF\",\"date_us\":1}")
+                        .refused(400, "bad-request"),
+                in.named("an import at a node that joins")
+                        .after(running -> running.node.joining = true)
+                        .refused(503, "not-readable"),
+                in.named("an import while taps of users wait")
+                        .after(running -> running.node.busy = true)
+                        .refused(503, "overloaded"),
+                in.named("an import that the disk does not take")
+                        .after(running -> running.node.failing = true)
+                        .refused(503, "outcome-unknown"),
+                out,
+                out.named("the second page").to(EXPORT + "?cursor=MQ"),
+                out.named("the third page").to(EXPORT + "?cursor=Mg"),
+                out.named("the last page").to(EXPORT + "?cursor=Mw"),
+                out.named("a page after the last").to(EXPORT + "?cursor=NA").refusedFor("cursor"),
+                out.named("an export at a node that joins")
+                        .after(running -> running.node.joining = true)
+                        .refused(503, "not-readable"),
+                ApiCase.of("a vector with a base count", "GET", "/v1/posts/{post}/vector", "/v1/posts/p1/vector")
+                        .after(imported));
     }
 
     private static ApiCase failing(ApiCase backup, BackupException.Reason reason) {

@@ -121,7 +121,7 @@ class AuditRoutesTest {
                 Optional.of(START.plusMillis(1_500)),
                 new Progress("done", 4, 4, 1_234),
                 Totals.of(1, Map.of(Kind.FOREIGN_COLUMN, 1L, Kind.MEMBER_ROW_STRAY, 1L, Kind.UNREADABLE, 1L), 1, 0, 9),
-                List.of(new AuditedShard(2, APPLIED, 1, 7)),
+                List.of(new AuditedShard(2, APPLIED, 1, 7, 0)),
                 List.of(column, row, unreadable),
                 List.of());
         Map<String, Object> report = TestJson.object(running.call("GET", running.adminUri("/v1/admin/audits/k3-1"), "")

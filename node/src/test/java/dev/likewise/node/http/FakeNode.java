@@ -39,6 +39,7 @@ import dev.likewise.replication.store.ForkTips;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoredRegister;
 import java.time.Instant;
@@ -156,8 +157,9 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             }
             time = old.stamp().time().next();
         }
-        int d = (tap.present() ? 1 : 0) - (old.present() ? 1 : 0);
-        Register register = CountingRule.tap(old, tap.present(), new Stamp(time, SELF));
+        int weight = tap.dated().map(Input.Dated::weight).orElse(tap.present() ? 1 : 0);
+        int d = weight - old.weight();
+        Register register = CountingRule.tap(old, weight, time, new Stamp(time, SELF));
         registers.put(tap.key(), register);
         if (d != 0) {
             watch.changed(tap.key(), tap.present());
@@ -258,6 +260,17 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             found.add(StoredRegister.of(registers.getOrDefault(key, Register.NEVER), 1));
         }
         return found;
+    }
+
+    @Override
+    public synchronized List<KeyedRegister> registersOf(int shard, Optional<RegisterKey> after, int max) {
+        failIfTold();
+        return registers.entrySet().stream()
+                .filter(row -> placement().shardOf(row.getKey()) == shard)
+                .filter(row -> after.isEmpty() || row.getKey().compareTo(after.get()) > 0)
+                .map(row -> new KeyedRegister(row.getKey(), StoredRegister.of(row.getValue(), 1)))
+                .limit(max)
+                .toList();
     }
 
     @Override

@@ -53,7 +53,7 @@ final class TestAudits {
                 Optional.of(START.plusMillis(1_500)),
                 new Progress("done", 4, 4, 1_234),
                 Totals.of(1, Map.of(AuditFinding.Kind.COUNT, 1L), 1, 1, 9),
-                List.of(new AuditedShard(2, APPLIED, 1, 7)),
+                List.of(new AuditedShard(2, APPLIED, 1, 7, 40)),
                 everything,
                 List.of(finding(AuditFinding.Kind.COUNT)));
     }

@@ -37,7 +37,7 @@ public final class LoopbackGate implements Gate {
         }
         // A form cannot send DELETE. A foreign script needs a CORS preflight for it, which this port refuses.
         if (!request.isSafe() && !request.method().name().equals("DELETE")) {
-            Media.JSON.require(request.header(HttpHeaderNames.CONTENT_TYPE));
+            (request.takesLines() ? Media.NDJSON : Media.JSON).require(request.header(HttpHeaderNames.CONTENT_TYPE));
         }
     }
 }

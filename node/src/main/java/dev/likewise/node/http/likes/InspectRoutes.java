@@ -51,6 +51,11 @@ final class InspectRoutes {
                 json.writeBooleanField("hidden", true);
             } else {
                 columns(json, services.reader().columns(post));
+                int base =
+                        services.reader().register(RegisterKey.base(post.id())).weight();
+                if (base > 0) {
+                    json.writeNumberField("base_count", base);
+                }
             }
             applied(json, post);
             json.writeObjectFieldStart("lag_ms");

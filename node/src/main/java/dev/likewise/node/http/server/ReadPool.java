@@ -6,7 +6,11 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 public final class ReadPool implements AutoCloseable {
     private static final int RETRY_SECONDS = 1;
 
+    private static final int BULK_THREADS = 2;
+    private static final int BULK_QUEUE_MAX = 8;
+
     private final BoundedThreads threads;
+    private final BoundedThreads bulk = new BoundedThreads("likewise-bulk", BULK_THREADS, BULK_QUEUE_MAX);
 
     /**
      * @param size how many threads, at least 1
@@ -29,6 +33,18 @@ public final class ReadPool implements AutoCloseable {
         }
     }
 
+    /**
+     * Queues a piece of an import or an export. Such work has two threads of its own, so no read waits behind it.
+     *
+     * @throws ProblemException 503 if eight pieces wait
+     */
+    public void runBulk(Awaiting asker, Runnable answering) {
+        if (!bulk.offer(() -> asker.guard(answering))) {
+            throw new ProblemException(ProblemType.OVERLOADED, "too many imports and exports are waiting")
+                    .retryAfter(RETRY_SECONDS);
+        }
+    }
+
     /** Queues a background read, which handles its own errors. Returns {@code false} if the queue is full. */
     public boolean offer(Runnable reading) {
         return threads.offer(reading);
@@ -37,6 +53,7 @@ public final class ReadPool implements AutoCloseable {
     /** Takes no more reads, and waits for the queued ones. */
     @Override
     public void close() {
+        bulk.close();
         threads.close();
     }
 }

@@ -166,6 +166,11 @@ public final class Request {
         caller = who;
     }
 
+    /** Whether the route's body is lines of JSON. */
+    public boolean takesLines() {
+        return spec().body() == RouteSpec.Body.LINES;
+    }
+
     /** The body, inflated; empty if there is none or the route does not keep it. */
     public byte[] body() {
         return body;

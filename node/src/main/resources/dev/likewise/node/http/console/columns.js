@@ -97,6 +97,7 @@ function additions(now) {
   const { vector, members } = now.of[region] ?? {};
   if (!vector) return [];
   const rows = [[`Sum of all columns, in ${region}`, number(vector.raw), ""]];
+  if (vector.base_count) rows.push([{ text: "Base count", title: "Imported likes whose users nobody knows" }, number(vector.base_count), ""]);
   if (!members) return [...rows, [`Live likes, in ${region}`, "not read yet", ""]];
   const [sign, kind, why] = comparison(members, vector.raw);
   rows.push([
@@ -111,11 +112,12 @@ function additions(now) {
  * Compares the list with the sum of the columns, if the sum did not change while the list was read. That may be seconds
  * ago.
  */
-function comparison({ whole, size, before, after }, now) {
+function comparison({ whole, size, before, after, base }, now) {
   if (!whole) return ["", "", "Too many to read again and again. An audit reads all of them"];
   if (before !== after) return ["\u2026", "busy", `Taps arrived while the list was read: the sum was ${number(before)}, then ${number(after)}`];
   const then = before === now ? "" : ` ${number(before)}, the sum when it was read`;
-  if (size === before) return ["=" + then, "good", "The count is equal to the number of likes"];
+  if (base && size + base === before) return ["=" + then, "good", "The count is equal to the base count plus the number of likes"];
+  if (size + base === before) return ["=" + then, "good", "The count is equal to the number of likes"];
   return ["\u2260" + then, "busy", `The sum was ${number(before)}: likes are still arriving after their counts, or a correction is on its way`];
 }
 

@@ -13,11 +13,11 @@ export const witness = () => (model.from === "all" ? model.regions[0] : model.fr
 export async function lookAtMembers() {
   const region = witness();
   const { post } = model;
-  const sum = async () => (await node[region].get(`/v1/posts/${id(post)}/vector`)).raw;
-  const before = await sum();
+  const vector = () => node[region].get(`/v1/posts/${id(post)}/vector`);
+  const before = (await vector()).raw;
   const { users, whole } = await membersOf(region, post, LISTED_MAX);
-  const after = await sum();
-  if (post === model.post) know(region, { members: { size: users.length, whole, before, after } });
+  const { raw: after, base_count: base = 0 } = await vector();
+  if (post === model.post) know(region, { members: { size: users.length, whole, before, after, base } });
 }
 
 /** Reads the likers of a post from a region. */

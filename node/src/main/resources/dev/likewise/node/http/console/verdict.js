@@ -128,5 +128,6 @@ function alone(now, region) {
 /** The number of likers that a region lists, if the list was read after the count last changed. */
 function listed(now, region, count) {
   const members = now.of[region]?.members;
-  return members?.whole && members.size === count ? ` = ${plural(members.size, "member")}` : "";
+  if (!members?.whole || members.size + members.base !== count) return "";
+  return ` = ${plural(members.size, "member")}${members.base ? ` + ${plural(members.base, "like")} without a user` : ""}`;
 }

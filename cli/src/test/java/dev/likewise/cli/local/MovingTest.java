@@ -1,0 +1,339 @@
+package dev.likewise.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.Main;
+import dev.likewise.cli.dump.Dates;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.Node;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.replication.replica.Input.Dated;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code import} and {@code export} with real nodes. {@code -Dlikes=N} sets the size of the first test. */
+class MovingTest {
+    private static final int LIKES = Integer.getInteger("likes", 25_000);
+    private static final Duration WAIT = Duration.ofMinutes(2);
+    private static final String HEADER = "post,user,date,base_count,setting\n";
+    private static final String OLD = "2016-03-01T10:00:00.000001Z";
+
+    @TempDir
+    Path dir;
+
+    private final List<Node> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    @Test
+    void likesOfTenYearsReachThreeRegionsWithTheirDatesTwiceAndComeOutAgain() throws Exception {
+        Node us = start(config("us"));
+        Node eu = start(config("eu").with("peer", gossip(us)));
+        Node ap = start(config("ap").with("peer", gossip(us), gossip(eu)));
+        Path file = generated(LIKES);
+        Path exported = dir.resolve("exported.csv");
+        String[] line = {
+            "import", file.toString(), "--strict", "--admin", admin(us), "--admin", admin(eu), "--admin", admin(ap)
+        };
+
+        JsonObject first = timed(line);
+        List<?> logs = logs(us);
+        JsonObject second = timed(line);
+        timed("export", exported.toString(), "--admin", admin(ap));
+
+        assertThat(first.number("added")).isEqualTo(LIKES);
+        for (String region : List.of("us", "eu", "ap")) {
+            assertThat(first.object("nodes").object(region).number("there")).isEqualTo(LIKES);
+        }
+        assertThat(second.number("added")).isZero();
+        assertThat(logs(us)).as("the second import writes no record").isEqualTo(logs);
+        assertThat(fingerprint(exported)).isEqualTo(fingerprint(file));
+    }
+
+    @Test
+    void anExportMovesLikesBaseCountsAndSettingsToAnEmptyCluster() throws IOException {
+        Node from = start(config("us"));
+        Node to = start(config("eu"));
+        String text = HEADER + """
+                "a,""b\"\"", zoë ,DATE,,
+                p,ann,DATE,,
+                p,,DATE,500000000,
+                p,bob,DATE,,author
+                q,,DATE,,hide_count
+                ,cy,DATE,,hide_counts
+                """.replace("DATE", OLD);
+        Path packed = dir.resolve("all.ndjson.gz");
+
+        ok(run(from, "import", file(text)));
+        ok(run(from, "export", packed.toString()));
+        ok(run(to, "import", packed.toString(), "--strict"));
+
+        assertThat(ok(run(to, "export")).lines())
+                .containsExactlyInAnyOrderElementsOf(text.lines().toList());
+        assertThat(ok(run(to, "count", "q")).out()).contains("hidden");
+        assertThat(run(from, "export", packed.toString()).err()).contains("exists");
+    }
+
+    @Test
+    void aBaseCountIsCountedShownAndAuditedButNotListed() throws IOException {
+        Node us = start(config("us"));
+        ok(run(us, "import", file("post,user,total\np,ann,41\n")));
+
+        assertThat(count(us, "p")).isEqualTo(41);
+        assertThat(ok(run(us, "likers", "p", "--user", "ann", "--json")).out()).containsOnlyOnce("\"user\"");
+        assertThat(ok(run(us, "vector", "p")).out()).contains("41 likes, with a base count of 40");
+        assertThat(ok(run(us, "explain", "p", "bob")).err()).contains("p has a base count of 40");
+        assertThat(ok(run(us, "audit")).out()).contains("40 likes in base counts");
+        ok(run(us, "replay", file("ts_ms,user,post,action\n1,ann,p,like\n2,bob,p,like\n"), "--verify"));
+
+        ok(run(us, "import", file("post,base_count\np,7\n")));
+        assertThat(count(us, "p")).isEqualTo(9);
+        ok(run(us, "import", file("post,base_count\np,0\n")));
+        assertThat(count(us, "p")).isEqualTo(2);
+    }
+
+    @Test
+    void whatUsersDidHereStaysAndTheReportSaysSo() throws Exception {
+        Node us = start(config("us"));
+        ok(run(us, "like", "p", "--user", "again"));
+        ok(run(us, "unlike", "p", "--user", "left"));
+        RegisterKey receipt = Erasure.receiptKey(new Erasure(Erasure.Kind.USER, "gone").receipt());
+        DatedTaps.write(
+                us.taps(), List.of(new Dated(receipt, 1, HybridTimestamp.ofMicros(Dates.micros(Instant.now())))));
+        String file = file("user,post,date\nagain,p,D\nleft,p,D\ngone,p,D\nnew,p,D\n".replace("D", OLD));
+
+        CommandRun dry = ok(run(us, "import", file, "--dry-run"));
+        assertThat(dry.lines())
+                .map(line -> line.replaceAll(" +", " "))
+                .containsExactly(
+                        "LINES us",
+                        "would be added 1 see line 5",
+                        "there, as in the file 0",
+                        "there, with another date 1 see line 2",
+                        "overruled by a newer tap 1 see line 3",
+                        "forgotten user or post 1 see line 4",
+                        "would add 1 line; nothing was written");
+        assertThat(run(us, "import", file, "--check").exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(count(us, "p")).isEqualTo(1);
+
+        assertThat(ok(run(us, "import", file)).out()).contains("added 1 line in ");
+        assertThat(count(us, "p")).isEqualTo(2);
+        ok(run(us, "import", file, "--check"));
+        assertThat(run(us, "import", file, "--strict").exitCode()).isEqualTo(ExitCode.NO);
+    }
+
+    @Test
+    void badLinesOfAPipeGiveExitCodeOneButTheRestIsImported() {
+        Node us = start(config("us"));
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(
+                "post,user,date\np,,\np,later,2100-01-01\np,ann,\n".getBytes(StandardCharsets.UTF_8)));
+        try {
+            CommandRun run = run(us, "import", "-");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
+            assertThat(run.err()).contains("line 2: user: missing");
+            assertThat(run.out())
+                    .containsPattern("in the future +1 +see line 3")
+                    .endsWith("2 lines rejected\n");
+            assertThat(count(us, "p")).isEqualTo(1);
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    @Test
+    void aDumpFromBeforeAPurgedUnlikeAddsNothingUnlessForced() throws IOException {
+        Node us = start(config("us").with("tap-age-limit", "0ms").with("purge-every", "100ms"));
+        String both = file("post,user,date\np,ann,D\np,bob,D\n".replace("D", OLD));
+        String onlyAnn = file("post,user,date\np,ann," + OLD + "\n");
+        ok(run(us, "import", both));
+        ok(run(us, "unlike", "p", "--user", "bob"));
+        await().atMost(WAIT)
+                .until(() -> us.view().shards().stream()
+                        .anyMatch(shard -> shard.tombstones().purged() > 0));
+
+        CommandRun refused = run(us, "import", both);
+
+        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("is too old", "--force");
+        assertThat(run(us, "import", both, "--dry-run").exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(count(us, "p")).isEqualTo(1);
+        ok(run(us, "import", onlyAnn));
+        ok(run(us, "import", file("post,user,date\np,cy," + OLD + "\n"), "--strict"));
+        ok(run(us, "import", both, "--force", "--strict"));
+        assertThat(ok(run(us, "export")).lines()).contains("p,bob," + OLD + ",,", "p,cy," + OLD + ",,");
+    }
+
+    @Test
+    void aRegionThatIsCutOffFailsTheComparison() throws IOException {
+        Node us = start(config("us").with("chaos", "true"));
+        Node eu = start(config("eu").with("peer", gossip(us)));
+        String file = file("post,user\np,ann\n");
+        ok(run(us, "link", "eu", "--cut"));
+
+        CommandRun cut = run(us, "import", file, "--admin", admin(eu), "--timeout", "2s");
+        ok(run(us, "link", "eu", "--heal"));
+
+        assertThat(cut.exitCode()).as(cut.toString()).isEqualTo(ExitCode.NO);
+        assertThat(cut.out()).containsPattern("missing +0 +1 +see line 2");
+        assertThat(ok(run(us, "import", file, "--admin", admin(eu), "--timeout", "1h"))
+                        .out())
+                .contains("nothing is missing in us, eu");
+    }
+
+    @Test
+    void anImportOutlivesARestartOfItsNode() throws Exception {
+        NodeConfig config = config("us").with("chaos", "true");
+        Node us = start(config);
+        Path file = generated(17_000);
+        // A slow disk keeps the import running until the node stops.
+        us.faults().orElseThrow().putDiskFault(new DiskFault(300, false));
+        CompletableFuture<CommandRun> importing = CompletableFuture.supplyAsync(
+                () -> run(us, "import", file.toString(), "--strict", "--timeout", "99999h"));
+        List<?> empty = logs(us);
+        await().atMost(WAIT).until(() -> !logs(us).equals(empty));
+
+        String address = NodeCommand.text(us.adminAddress());
+        nodes.remove(us);
+        us.close();
+        Node again = start(config.with("admin", address));
+
+        assertThat(ok(importing.join()).err()).contains("trying again");
+        Path exported = dir.resolve("exported.csv");
+        ok(run(again, "export", exported.toString()));
+        assertThat(fingerprint(exported)).isEqualTo(fingerprint(file));
+    }
+
+    private NodeConfig config(String region) {
+        NodeConfig config = NodeConfig.of("moving", region, region + "-1", dir.resolve(region))
+                .with("found", "true")
+                .with("http", "127.0.0.1:0")
+                .with("admin", "127.0.0.1:0")
+                .with("gossip", "127.0.0.1:0")
+                .with("drain-notice", "0ms")
+                .with("stop-ship-timeout", "1s");
+        // With two shards, a shard has more than one page of an export.
+        return Integer.getInteger("likes") == null ? config.with("shards", "2") : config;
+    }
+
+    private Node start(NodeConfig config) {
+        Node node =
+                Node.start(config.with("found", Boolean.toString(config.peers().isEmpty())));
+        nodes.add(node);
+        NodeCommand.awaitReady(node, Time.SYSTEM);
+        return node;
+    }
+
+    private static String admin(Node node) {
+        return NodeCommand.url(node.adminAddress());
+    }
+
+    private static String gossip(Node node) {
+        return NodeCommand.text(node.gossipAddress());
+    }
+
+    private static long count(Node node, String post) {
+        return node.reads().columns(Subject.post(post)).count();
+    }
+
+    /** The ends of a node's own logs. */
+    private static List<Long> logs(Node node) {
+        return node.view().shards().stream()
+                .map(shard -> shard.applied().seq(node.view().self()))
+                .toList();
+    }
+
+    private String file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(dir, "dump", ""), text).toString();
+    }
+
+    /** Runs a command whose first node is this one. */
+    private static CommandRun run(Node node, String command, String... more) {
+        Stream<String> start = Stream.of(command, "--admin", admin(node), "--url", NodeCommand.url(node.httpAddress()));
+        return CommandRun.withNodes(Stream.concat(start, Stream.of(more)).toArray(String[]::new));
+    }
+
+    private static CommandRun ok(CommandRun run) {
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    /** Runs a command in a process with the launcher's limits, and prints its time and its report. */
+    private static JsonObject timed(String... arguments) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx512m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "--json"));
+        line.addAll(List.of(arguments));
+        long start = System.nanoTime();
+        Process process = new ProcessBuilder(line)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        System.out.printf("%s of %,d likes: %.1f s %s", arguments[0], LIKES, (System.nanoTime() - start) / 1e9, report);
+        assertThat(process.waitFor()).as(report).isEqualTo(ExitCode.OK);
+        return JsonObject.read(report.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Likes of the last ten years, in no order. Few posts have many likes, and each user has ten. */
+    private Path generated(int likes) throws IOException {
+        Path file = dir.resolve("likes.csv");
+        SplittableRandom random = new SplittableRandom(27);
+        long now = Dates.micros(Instant.now());
+        long tenYears = Duration.ofDays(3_653).toSeconds() * 1_000_000;
+        int users = likes / 10;
+        try (Writer out = Files.newBufferedWriter(file)) {
+            out.write(HEADER);
+            for (int i = 0; i < likes; i++) {
+                // The last digit differs between the likes of one user, so no line comes twice.
+                long post = (long) (Math.pow(random.nextDouble(), 3) * likes / 100) * 100 + i / users;
+                out.write("p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,\n");
+            }
+        }
+        return file;
+    }
+
+    /** The number of lines and the sum of their hashes: the same for the same lines in any order. */
+    private static List<Long> fingerprint(Path file) throws IOException {
+        try (Stream<String> lines = Files.lines(file)) {
+            LongSummaryStatistics hashes = lines.mapToLong(SubjectHash::of).summaryStatistics();
+            return List.of(hashes.getCount(), hashes.getSum());
+        }
+    }
+}

@@ -38,6 +38,7 @@ class Cluster:
         self.cut_off = set()  # one side of the cut
         self.reported_users = set()  # a recovered tap of these users got a later time; a real node reports that
         self.taken_again = []
+        self.settled = []
         skews = skews or self._draw_nodes()
         self.skew = max(skews.values()) - min(skews.values())  # the largest difference between two clocks
         self.nodes = [Node(name[0], name, skew) for name, skew in skews.items()]
@@ -139,6 +140,11 @@ class Cluster:
         for node, peer in permutations(nodes, 2):
             self.report(node, peer)
 
+    def purge(self, node):
+        for register in node.replica.purge():
+            self.settled.append(register)
+            self.note("settled", register)
+
     def mend_forks(self):
         """Merges the branches of forked logs, once all members can talk. Real nodes need several snapshots."""
         nodes = self.living()
@@ -217,7 +223,8 @@ class Cluster:
             return
         if register.time <= own.horizon:
             self.reported_users.add(register.tap.user)
-        self.taken_again.append(own.take(register.tap, max(register.time, own.horizon + 1), has_receipt=False))
+        time = max(register.time, own.least_time(register.tap.user))
+        self.taken_again.append(own.take(register.tap, time, has_receipt=False))
         self.note("taken again", register, "by", own.id)
 
     def _catch_up(self, node):

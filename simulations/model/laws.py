@@ -55,7 +55,8 @@ class Laws:
     def _is_kept(self, register):
         """Whether some disk has this register, or a later one of the same user."""
         user = register.tap.user
-        later = [copy for copy in self._copies(user) if copy.time >= register.time]
+        settled = [each for each in self.cluster.settled if each.tap.user == user]
+        later = [copy for copy in self._copies(user) + settled if copy.time >= register.time]
         stores = [store for node in self.cluster.living() for store in [node.replica] + node.set_aside]
         if any(store.registers.get(user) in later for store in stores):
             return True

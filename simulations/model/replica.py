@@ -39,6 +39,13 @@ class Register:
     def is_purgeable(self):
         return not self.tap.liked and not self.credits
 
+    def is_unsettled(self):
+        return not self.tap.liked and bool(self.credits)
+
+    def last_time(self):
+        """A tombstone with credits also owns the time after its stamp, for its settling."""
+        return self.time + (self.is_unsettled() and rule("settle-time-free"))
+
 
 @dataclass(eq=False, repr=False)
 class Record:
@@ -118,7 +125,7 @@ class Replica:
     def least_time(self, user):
         """The smallest time that a new tap of this user may have."""
         old = self.registers.get(user)
-        return max(old.time if old else 0, self.horizon if rule("horizon") else 0) + 1
+        return max(old.last_time() if old else 0, self.horizon if rule("horizon") else 0) + 1
 
     def take(self, tap, time, has_receipt=True):
         old = self.registers.get(tap.user)
@@ -214,20 +221,36 @@ class Replica:
     # Purging
 
     def purge(self):
-        """Deletes the tombstones that no member can need any more."""
+        """Deletes the tombstones that no member can need any more. Settles those with credits, and returns them."""
+        settled = []
         if not self.complete or self.forks and rule("purge-unforked") or self.snapshot and rule("purge-pending"):
-            return
+            return settled
         peers = [peer for peer in self.peers() if peer.region == self.id.region or rule("purge-regions")]
         reports = [self.reports.get(peer) for peer in peers]
         if not all(report and self._agrees_with(report) for report in reports):
-            return
+            return settled
         for user, register in list(self.registers.items()):
             # A register from a dead branch counts as a part of the last record of its origin.
             record = register.record if self.has(register.record) else self.applied[register.origin]
-            if register.is_purgeable() and all(extends(each.applied.get(record.origin), record) for each in reports):
+            stable = all(extends(each.applied.get(record.origin), record) for each in reports)
+            if register.is_purgeable() and stable:
                 del self.registers[user]
                 self._note_purged(record)
                 self.horizon = max(self.horizon, register.time)
+            elif register.is_unsettled() and stable and self._heir_of(register.origin) == self.id and rule("settle"):
+                settled.append(self._settle(register))
+        return settled
+
+    def _heir_of(self, origin):
+        return min(self.members - self.retired, default=None) if origin in self.retired else origin
+
+    def _settle(self, tombstone):
+        """Writes the same unlike again, without credits."""
+        time = (tombstone.time if rule("settle-next-time") else self.clock) + 1
+        register = Register(tombstone.tap, time, self.id, {})
+        self._replace(register)
+        register.record = self._append(register, False)
+        return register
 
     def _agrees_with(self, report):
         if rule("purge-same-members") and (report.members, report.retired) != (self.members, self.retired):

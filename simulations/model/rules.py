@@ -29,6 +29,9 @@ RULES = {
     "purge-same-members": "A purge waits until all members report the same member table.",
     "purge-unforked": "A purge waits while a log is forked.",
     "purge-pending": "A purge waits while a snapshot is under way.",
+    "settle": "A tombstone with credits is written again without them, so that it can be purged.",
+    "settle-next-time": "Settling takes the time after the tombstone's, and not the time of the clock.",
+    "settle-time-free": "No tap takes the time after a tombstone with credits.",
     "log-lost": "A replica starts over when a peer knows more of its log.",
     "purged-beyond": "A replica starts over when a peer has purged records that it lacks.",
 }

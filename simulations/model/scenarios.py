@@ -77,6 +77,22 @@ def fence_is_below_a_purged_tombstone(play, a1, a2):
     play.take(LIKE, a2, entry=a1)
 
 
+def like_while_its_tombstone_is_settled(play, a1, b1):
+    """The clock of a1 is behind, so its like gets the smallest stamp that it may. b1 would win a tie."""
+    play.take(LIKE, a1)
+    play.cluster.gossip([a1, b1])
+    play.take(UNLIKE, b1)
+    play.cluster.gossip([a1, b1])
+    play.cluster.gossip([a1, b1])
+    play.take(Tap(user=0, key=3, liked=True), a1)
+    play.take(Tap(user=1, key=4, liked=True), b1)
+    play.cluster.purge(b1)
+
+
+for rule_of_settling in ("settle-next-time", "settle-time-free"):
+    scenario(rule_of_settling, a1=0, b1=AHEAD)(like_while_its_tombstone_is_settled)
+
+
 @scenario("member-first", a1=0, a2=0)
 def purge_while_a_newcomer_fetches_its_snapshot(play, a1, a2):
     play.take(LIKE, a1)

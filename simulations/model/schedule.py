@@ -97,7 +97,7 @@ class Schedule:
 
     def purge(self, _):
         for node in self._some_nodes(0.7):
-            node.replica.purge()
+            self.cluster.purge(node)
 
     def work(self, _):
         for node in self._some_nodes(0.5):
@@ -183,7 +183,7 @@ class Schedule:
             cluster.mend_forks()
             for node in nodes:
                 cluster.work(node)
-                node.replica.purge()
+                cluster.purge(node)
             if self._is_at_rest([node.replica for node in nodes]):
                 return
         raise LawBroken("the cluster comes to rest", [node.replica.id for node in nodes])
@@ -196,6 +196,6 @@ class Schedule:
             and not replica.forks
             and replica.members - replica.retired == {each.id for each in replicas}
             and replica.applied == replicas[0].applied
-            and not any(register.is_purgeable() for register in replica.registers.values())
+            and all(register.tap.liked for register in replica.registers.values())
             for replica in replicas
         )

@@ -1245,6 +1245,68 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/erasures:
+    post:
+      operationId: erase
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Order all regions to forget users and posts. This cannot be undone.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ErasureOrders"
+      responses:
+        "200":
+          description: the orders are durable; with `dry_run`, nothing was written
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ErasureProgress"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/erasures:audit:
+    post:
+      operationId: auditErasures
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Search the whole store for the names behind receipts. Answers when the search has ended.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ErasureReceipts"
+      responses:
+        "200":
+          description: what this node still has of each name
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ErasureAudit"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/audit:
     post:
       operationId: startAudit
@@ -2735,6 +2797,104 @@ components:
           type: string
           pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$"
           description: the name of the backup and of its directory, which must be empty or not exist
+    ErasureOrders:
+      type: object
+      additionalProperties: false
+      properties:
+        users:
+          type: array
+          maxItems: 1000
+          items:
+            type: string
+        posts:
+          type: array
+          maxItems: 1000
+          items:
+            type: string
+        dry_run:
+          type: boolean
+          description: only say how far these erasures are
+    ErasureReceipt:
+      type: string
+      pattern: "^(user|post)-[0-9a-f]{32}$"
+      examples: [user-49915e0d7d4b402e3017d010bc1c0e83]
+      description: the kind, and the first 128 bits of the SHA-256 of the id
+    ErasureState:
+      type: string
+      enum: [unknown, open, removed, in_files, gone]
+      description: only an audit says `in_files` or `gone`
+    Erasure:
+      type: object
+      required: [receipt, state, likes]
+      properties:
+        receipt:
+          $ref: "#/components/schemas/ErasureReceipt"
+        state:
+          $ref: "#/components/schemas/ErasureState"
+        likes:
+          type: integer
+          format: int64
+    ErasureTraces:
+      type: object
+      required: [receipt, state, likes, rows]
+      properties:
+        receipt:
+          $ref: "#/components/schemas/ErasureReceipt"
+        state:
+          $ref: "#/components/schemas/ErasureState"
+        likes:
+          type: integer
+          format: int64
+        rows:
+          type: integer
+          format: int64
+          description: registers, columns, log entries and stored answers that hold the name
+    ErasureProgress:
+      type: object
+      required: [erasures, behind, gone_within_ms]
+      properties:
+        erasures:
+          type: array
+          description: in the order of the request, users first
+          items:
+            $ref: "#/components/schemas/Erasure"
+        behind:
+          type: array
+          description: an order stays open until these regions are heard
+          items:
+            type: string
+        gone_within_ms:
+          type: integer
+          format: int64
+          description: how long after the end of an order the files of this node may hold the name
+    ErasureReceipts:
+      type: object
+      required: [receipts]
+      additionalProperties: false
+      properties:
+        receipts:
+          type: array
+          minItems: 1
+          maxItems: 10000
+          items:
+            $ref: "#/components/schemas/ErasureReceipt"
+        repair:
+          type: boolean
+          description: scrub now, and do not wait for `scrub-every`
+    ErasureAudit:
+      type: object
+      required: [erasures, set_aside, scrub_by]
+      properties:
+        erasures:
+          type: array
+          items:
+            $ref: "#/components/schemas/ErasureTraces"
+        set_aside:
+          type: integer
+          description: stores of earlier replicas in the data directory; no erasure touches them
+        scrub_by:
+          type: string
+          format: date-time
     AllLinkFaults:
       type: object
       required: [links]
@@ -2816,7 +2976,7 @@ components:
           description: tombstones that may be purged later, as counted by the last sweeps
           type: integer
         credited:
-          description: tombstones with credits; they stay until another tap replaces them
+          description: old tombstones with credits that another node has yet to settle
           type: integer
         purged:
           description: tombstones purged since the node started

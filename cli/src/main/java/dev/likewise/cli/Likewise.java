@@ -6,6 +6,7 @@ import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
+import dev.likewise.cli.command.EraseCommand;
 import dev.likewise.cli.command.EventsCommand;
 import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.LikedCommand;
@@ -98,6 +99,8 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new MembersCommand(shell))
                 .addSubcommand(new TopCommand(shell))
                 .addSubcommand(new RetireCommand(shell))
+                .addSubcommand(new EraseCommand.Forget(shell))
+                .addSubcommand(new EraseCommand.VoidUsers(shell))
                 .addSubcommand(new BackupCommand(shell))
                 .addSubcommand(new RestoreCommand(shell))
                 .addSubcommand(new SalvageCommand(shell))

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
@@ -182,6 +183,10 @@ public final class Node implements AutoCloseable {
 
     public Backups backups() {
         return instance.backend().backups();
+    }
+
+    public Erasures erasures() {
+        return instance.backend().erasures();
     }
 
     /** Faults that tests put on this node; empty unless the setting {@code chaos} is on. */

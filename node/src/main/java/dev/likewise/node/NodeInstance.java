@@ -22,6 +22,7 @@ import dev.likewise.node.disk.StoreBackups;
 import dev.likewise.node.disk.TapRecovery;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.erasure.Eraser;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.Neighbours;
@@ -90,6 +91,7 @@ final class NodeInstance implements AutoCloseable {
     private final Auditor auditor;
     private final TapRecovery tapRecovery;
     private final StoreBackups backups;
+    private final Eraser eraser;
     private final DataWatch watch;
     private final Warnings warnings;
     private final NodeMetrics metrics;
@@ -125,6 +127,7 @@ final class NodeInstance implements AutoCloseable {
         tapRecovery = new TapRecovery(home, engine);
         backups = new StoreBackups(
                 home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
+        eraser = new Eraser(config, engine, home.files(), clock);
         watch = new DataWatch(home.files().dir(), engine::diskGone);
         engine.whenDoubted(why -> ended.accept(this, why));
         Beginning beginning = home.files().beginning();
@@ -176,6 +179,7 @@ final class NodeInstance implements AutoCloseable {
                 auditor,
                 links,
                 backups,
+                eraser,
                 config.settings().access().chaos() ? Optional.of(new LocalFaults()) : Optional.empty(),
                 config.effective(),
                 new Observed(counters, metrics.requests(), metrics, engine.hotPosts()),
@@ -281,6 +285,7 @@ final class NodeInstance implements AutoCloseable {
         engine.open();
         siblings.arrive(this::arrived, joining ? 0 : ARRIVAL_MILLIS);
         auditor.start();
+        eraser.start();
         watch.start();
         warnings.start();
         if (!joins) {
@@ -456,6 +461,7 @@ final class NodeInstance implements AutoCloseable {
         warnings.close();
         tapRecovery.close();
         backups.close();
+        eraser.close();
         auditor.close();
         links.stop(LINKS_STOP_MILLIS);
         receipts.close();

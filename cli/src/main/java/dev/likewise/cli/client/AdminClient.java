@@ -2,6 +2,8 @@ package dev.likewise.cli.client;
 
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
@@ -146,6 +148,33 @@ public final class AdminClient implements AutoCloseable {
      */
     public Answer<Backup> backUp(String name, Duration within) {
         return caller.send(post("backup", Map.of("name", name)), within, json -> json.as(Backup.class));
+    }
+
+    /**
+     * Orders the cluster to forget users and posts, or only asks how far it is.
+     *
+     * @param erasures at most {@link Erasures#ORDERS_MAX}, users first
+     */
+    public Answer<Erasures.Orders> erase(List<Erasure> erasures, boolean dryRun) {
+        Map<String, Object> wanted = new LinkedHashMap<>();
+        for (Erasure.Kind kind : Erasure.Kind.values()) {
+            wanted.put(
+                    kind.label() + "s",
+                    erasures.stream()
+                            .filter(one -> one.kind() == kind)
+                            .map(Erasure::id)
+                            .toList());
+        }
+        wanted.put("dry_run", dryRun);
+        return caller.send(post("erasures", wanted), Erasures.Orders.class);
+    }
+
+    /** Has the node search its store for the names behind at most {@link Erasures#RECEIPTS_MAX} receipts, and waits. */
+    public Answer<Erasures.ErasureAudit> auditErasures(List<String> receipts, boolean repair, Duration within) {
+        return caller.send(
+                post("erasures:audit", Map.of("receipts", receipts, "repair", repair)),
+                within,
+                json -> json.as(Erasures.ErasureAudit.class));
     }
 
     /** Puts a fault on the link to a peer. */

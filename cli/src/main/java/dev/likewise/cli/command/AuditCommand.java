@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,6 +40,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise audit",
             "  likewise audit p1 p2 --repair",
+            "  likewise audit --receipts bots.txt.receipts",
             "  likewise audit --json --admin http://127.0.0.1:7080 --admin http://127.0.0.1:7081"
         })
 public final class AuditCommand extends ClientCommand {
@@ -51,12 +53,21 @@ public final class AuditCommand extends ClientCommand {
     @Option(names = "--repair", description = "Repair the node's own columns and its users' lists.")
     boolean repair;
 
+    @Mixin
+    ReceiptAudit receipts;
+
     public AuditCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
+        if (receipts.isWanted()) {
+            if (!posts.isEmpty()) {
+                throw Failure.usage("audit: give posts or receipts, not both");
+            }
+            return receipts.run(adminClients(), repair, timeoutOr(Duration.ofHours(2)), output);
+        }
         List<String> names = checkPosts(posts);
         if (names.size() > Audits.POSTS_MAX) {
             throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + Audits.POSTS_MAX

@@ -458,7 +458,15 @@ public record Settings(
                     range = "0ms to 366d",
                     help = "The time in which the background audit checks all shards once; 0ms for no background"
                             + " audit.")
-            long everyMillis) {}
+            long everyMillis,
+
+            @Setting(
+                    name = "scrub-every",
+                    value = "7d",
+                    range = "1s to 366d",
+                    help = "How often the node rewrites its files while a forgotten user or post may be in them. That"
+                            + " reads and writes the whole store once.")
+            long scrubMillis) {}
 
     /** Links to other nodes, and how long a node keeps what others may need. */
     public record ReplicationSettings(

@@ -30,6 +30,7 @@ import java.util.Optional;
  *       store of the same replica is {@code INCARNATION-2}
  *   <li>{@code backup.new}: a copy of the store while a backup is made
  *   <li>{@code backed-up}: the time of the newest backup
+ *   <li>{@code scrubbed}: which forgotten names are gone from the store's files
  *   <li>{@code restoring}: a restore is under way, see {@link Restore}
  * </ul>
  */
@@ -171,7 +172,7 @@ public final class DataFiles {
     }
 
     /** The lines of a file; empty if the file does not exist. */
-    Optional<List<String>> read(String name) {
+    public Optional<List<String>> read(String name) {
         return get(() -> {
             try {
                 return Optional.of(Files.readAllLines(dir.resolve(name), StandardCharsets.UTF_8));

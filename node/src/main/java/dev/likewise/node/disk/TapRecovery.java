@@ -6,7 +6,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.SerializedString;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.store.RocksNodeStore;
@@ -29,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,8 +110,11 @@ public final class TapRecovery implements AutoCloseable {
     private boolean takeAll(LostTaps unsent, TapRecoveryReport report) throws InterruptedException {
         Batch batch = new Batch(report);
         for (Optional<List<LostTaps.Tap>> taps = unsent.next(); taps.isPresent(); taps = unsent.next()) {
+            BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(engine.reads());
             for (LostTaps.Tap tap : taps.get()) {
-                if (!batch.take(tap)) {
+                if (forgotten.test(tap.key(), tap.stamp().time())) {
+                    report.forgotten();
+                } else if (!batch.take(tap)) {
                     return false;
                 }
             }
@@ -288,6 +295,11 @@ public final class TapRecovery implements AutoCloseable {
                 out.writeStringField("version", tap.stamp().toString());
                 out.writeStringField("stands", result.register().stamp().toString());
             });
+        }
+
+        /** Counts a tap of a forgotten user or post as superseded. The report must not have the name. */
+        synchronized void forgotten() {
+            superseded++;
         }
 
         private static Fate fate(LostTaps.Tap tap, TapResult result) {

@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.NodeView;
@@ -34,6 +35,7 @@ public record HttpBackend(
         Audits audits,
         Retirements retirements,
         Backups backups,
+        Erasures erasures,
         Optional<Faults> faults,
         SortedMap<String, String> config,
         Observed observed,

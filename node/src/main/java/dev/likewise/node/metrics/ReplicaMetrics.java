@@ -107,7 +107,9 @@ final class ReplicaMetrics {
     }
 
     private void tombstones(MetricWriter out) {
-        out.gauge("likewise_tombstones", "Stored unlikes: live ones may be purged, credited ones must stay.")
+        out.gauge(
+                        "likewise_tombstones",
+                        "Stored unlikes: live ones wait for their age, credited ones for another node to settle them.")
                 .is(sum(tombstones(TombstoneGauges::live)), "state", "live")
                 .is(sum(tombstones(TombstoneGauges::credited)), "state", "credited");
         out.counter("likewise_tombstones_purged_total", "Unlikes that were erased for good.")

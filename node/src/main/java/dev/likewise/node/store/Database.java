@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -72,6 +75,9 @@ final class Database implements Wal, AutoCloseable {
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
     private final LongAdder reads = new LongAdder();
 
+    /** For {@link #rewriteFiles}. Closing cancels it, because it may run for an hour. */
+    private final CompactRangeOptions rewriting;
+
     private Database(Path dir, NativeStack natives, RocksDB rocks, Map<Family, ColumnFamilyHandle> handles) {
         this.dir = dir;
         this.natives = natives;
@@ -80,6 +86,9 @@ final class Database implements Wal, AutoCloseable {
         this.readOptions = natives.add(new ReadOptions());
         this.inMemory = natives.add(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
         this.writeOptions = natives.add(new WriteOptions());
+        this.rewriting = natives.add(new CompactRangeOptions())
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
     }
 
     /**
@@ -236,6 +245,7 @@ final class Database implements Wal, AutoCloseable {
     final class Pin implements AutoCloseable {
         private final Snapshot snapshot;
         private final ReadOptions options;
+        private final CountDownLatch released = new CountDownLatch(1);
         private boolean open = true;
 
         private Pin(Snapshot snapshot) {
@@ -301,6 +311,7 @@ final class Database implements Wal, AutoCloseable {
             options.close();
             rocks.releaseSnapshot(snapshot);
             snapshot.close();
+            released.countDown();
         }
     }
 
@@ -333,6 +344,24 @@ final class Database implements Wal, AutoCloseable {
         guard.enter();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             checkpoint.createCheckpoint(to.toString());
+        } finally {
+            guard.leave();
+        }
+    }
+
+    /** Flushes and compacts all families. Afterwards no file has a row that was deleted before the call. */
+    void rewriteFiles() throws RocksDBException, InterruptedException {
+        // A compaction keeps the deleted rows that a pin can still see.
+        for (Pin pin : List.copyOf(pins)) {
+            pin.released.await();
+        }
+        guard.enter();
+        try (FlushOptions waiting = new FlushOptions()) {
+            // Only a flush of all families frees the old WAL.
+            rocks.flush(waiting, List.copyOf(handles.values()));
+            for (ColumnFamilyHandle family : handles.values()) {
+                rocks.compactRange(family, null, null, rewriting);
+            }
         } finally {
             guard.leave();
         }
@@ -394,6 +423,7 @@ final class Database implements Wal, AutoCloseable {
      * @param save whether to sync the WAL and flush large memtables, so that the next start is fast
      */
     void close(boolean save) {
+        cancelRewriting();
         if (guard.shut()) {
             try {
                 if (save) {
@@ -406,6 +436,19 @@ final class Database implements Wal, AutoCloseable {
                 pins.clear();
                 natives.close();
             }
+        }
+    }
+
+    private void cancelRewriting() {
+        try {
+            guard.enter();
+        } catch (IllegalStateException closedAlready) {
+            return;
+        }
+        try {
+            rewriting.setCanceled(true);
+        } finally {
+            guard.leave();
         }
     }
 

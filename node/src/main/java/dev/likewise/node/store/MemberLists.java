@@ -132,7 +132,8 @@ final class MemberLists {
         }
     }
 
-    private synchronized void writeRows() {
+    /** As {@link #tryToWriteRows}, but throws {@link StoreException} if the store fails. */
+    synchronized void writeRows() {
         List<Note> notes = List.copyOf(waiting);
         if (notes.isEmpty()) {
             return;

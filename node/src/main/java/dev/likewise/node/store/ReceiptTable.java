@@ -61,19 +61,28 @@ final class ReceiptTable {
 
     /** Adds receipts to a batch. The first batch of a day also deletes the expired days. */
     void add(BatchWriter batch, List<Receipt> receipts, long wallMillis, ToIntFunction<ReplicaId> numbers) {
-        int today = Math.toIntExact(Math.floorDiv(wallMillis, DAY_MILLIS));
+        int today = day(wallMillis);
         if (days.add(today)) {
-            int firstKept = today - keptDays;
-            days.headSet(firstKept).clear();
-            Keys.receiptDay(batch.key(), 0);
-            Keys.receiptDay(batch.value(), firstKept);
-            batch.deleteRange(Family.RECEIPTS);
+            expire(batch, wallMillis);
         }
         for (Receipt receipt : receipts) {
             Keys.receipt(batch.key(), today, receipt.user(), receipt.key());
             Values.writeReceipt(batch.value(), receipt, numbers);
             batch.put(Family.RECEIPTS);
         }
+    }
+
+    /** Adds the deletion of the expired days to a batch. */
+    void expire(BatchWriter batch, long wallMillis) {
+        int firstKept = day(wallMillis) - keptDays;
+        days.headSet(firstKept).clear();
+        Keys.receiptDay(batch.key(), 0);
+        Keys.receiptDay(batch.value(), firstKept);
+        batch.deleteRange(Family.RECEIPTS);
+    }
+
+    private static int day(long wallMillis) {
+        return Math.toIntExact(Math.floorDiv(wallMillis, DAY_MILLIS));
     }
 
     Optional<Receipt> find(String user, ReceiptKey key) {

@@ -321,6 +321,36 @@ public final class RocksNodeStore implements EngineStore {
         }
     }
 
+    /** Deletes the expired receipts. Otherwise only the first new receipt of a day does that. Blocks. */
+    public void expireReceipts(long wallMillis) {
+        BatchWriter batch = batch(Keys.CAPACITY);
+        receipts.expire(batch, wallMillis);
+        writes.write(batch.toBytes());
+    }
+
+    /**
+     * Writes all files of the store again, so that no file keeps a row that was deleted before the call. Commits go on
+     * meanwhile. Blocks.
+     *
+     * @throws StoreException if the disk fails, or has less free space than the store takes
+     * @throws IllegalStateException if the store is closed, also meanwhile
+     */
+    public void rewriteFiles() throws InterruptedException {
+        // A compaction that fills the disk would stop all writes.
+        if (database.dir().toFile().getUsableSpace() < diskBytes()) {
+            throw new StoreException(
+                    "the disk has less free space than the store takes, so its files are not rewritten: free some",
+                    null);
+        }
+        lists.writeRows();
+        try {
+            database.rewriteFiles();
+        } catch (RocksDBException e) {
+            database.requireOpen();
+            throw new StoreException("cannot rewrite the files in " + database.dir() + " (" + e.getMessage() + ")", e);
+        }
+    }
+
     /** About how many bytes all log records take on disk and in memory; trimmed ones count until they are compacted. */
     public long logBytes() {
         return database.property(Family.LOG, "rocksdb.live-sst-files-size")

@@ -41,7 +41,7 @@ final class Tuning {
     }
 
     DBOptions database(boolean create) {
-        return natives.add(new DBOptions())
+        return natives.add(withShortManifest())
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setDbWriteBufferSize(options.writeBufferBytes())
@@ -53,6 +53,17 @@ final class Tuning {
                 .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(INFO_LOG_FILES);
+    }
+
+    /**
+     * The manifest has the first and the last key of each table file, also of deleted files. These keys hold names that
+     * may be forgotten. So each change of the files begins a new manifest. The Java API has no setter for one option.
+     */
+    private static DBOptions withShortManifest() {
+        Properties manifest = new Properties();
+        manifest.setProperty("max_manifest_file_size", "1");
+        manifest.setProperty("max_manifest_space_amp_pct", "0");
+        return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(manifest));
     }
 
     ColumnFamilyOptions family(Family family) {

@@ -41,7 +41,7 @@ class AuditorTest {
 
     private Auditor auditor(long rowsPerSecond, long everyMillis) {
         auditor = new Auditor(
-                new AuditSettings(rowsPerSecond, everyMillis),
+                new AuditSettings(rowsPerSecond, everyMillis, 1_000),
                 node.parts(),
                 Clock.systemUTC(),
                 System::nanoTime,
@@ -161,7 +161,7 @@ class AuditorTest {
                 .commit();
         node.deaf = true;
         auditor = new Auditor(
-                new AuditSettings(1_000_000, 0),
+                new AuditSettings(1_000_000, 0, 1_000),
                 node.parts(),
                 Clock.systemUTC(),
                 new HurriedClock(),

@@ -17,7 +17,8 @@ final class AdminCases {
     private AdminCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(looks(), retirements(), backups(), audits(), faults()).flatMap(List::stream);
+        return Stream.of(looks(), retirements(), backups(), erasures(), audits(), faults())
+                .flatMap(List::stream);
     }
 
     private static ApiCase look(String path) {
@@ -87,6 +88,28 @@ final class AdminCases {
                 failing(backup, BackupException.Reason.RUNNING).refused(409, "backup-running"),
                 failing(backup, BackupException.Reason.REFUSED).refused(409, "backup-refused"),
                 failing(backup, BackupException.Reason.FAILED).refused(503, "backup-failed"));
+    }
+
+    private static List<ApiCase> erasures() {
+        ApiCase order = ApiCase.of("an order to forget", "POST", "/v1/admin/erasures", "/v1/admin/erasures")
+                .sendingJson("{\"users\":[\"u1\"],\"posts\":[\"p1\"]}");
+        ApiCase audit = ApiCase.of(
+                        "an audit of a receipt", "POST", "/v1/admin/erasures:audit", "/v1/admin/erasures:audit")
+                .sendingJson("{\"receipts\":[\"user-" + "0".repeat(32) + "\"],\"repair\":true}");
+        return List.of(
+                order,
+                order.named("a look at an order").sendingJson("{\"users\":[\"u1\"],\"dry_run\":true}"),
+                order.named("an order without a name").sendingJson("{}").refusedFor("users"),
+                order.named("an order that the disk does not take")
+                        .after(running -> running.erasures.failure = "the disk is full")
+                        .refused(503, "not-writable"),
+                audit,
+                audit.named("an audit of a name")
+                        .sendingJson("{\"receipts\":[\"u1\"]}")
+                        .refusedFor("receipts"),
+                audit.named("an audit during another one")
+                        .after(running -> running.erasures.failure = "another audit is under way")
+                        .refused(503, "not-readable"));
     }
 
     private static ApiCase failing(ApiCase backup, BackupException.Reason reason) {

@@ -139,6 +139,7 @@ class DrainTest {
                     new FakeAudits(),
                     new FakeRetirements(),
                     new FakeBackups(),
+                    new FakeErasures(),
                     Optional.empty(),
                     new TreeMap<>(),
                     Observed.nothing(),

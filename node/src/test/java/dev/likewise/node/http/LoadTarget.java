@@ -45,6 +45,7 @@ final class LoadTarget {
                         new FakeAudits(),
                         new FakeRetirements(),
                         new FakeBackups(),
+                        new FakeErasures(),
                         Optional.empty(),
                         new TreeMap<>(),
                         Observed.nothing(),

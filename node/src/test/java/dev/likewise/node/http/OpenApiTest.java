@@ -108,6 +108,7 @@ class OpenApiTest {
                 new FakeAudits(),
                 new FakeRetirements(),
                 new FakeBackups(),
+                new FakeErasures(),
                 Optional.of(new FakeFaults()),
                 new TreeMap<>(),
                 Observed.nothing(),

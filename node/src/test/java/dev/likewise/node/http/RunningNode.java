@@ -27,6 +27,7 @@ final class RunningNode implements AutoCloseable {
     final FakeAudits audits = new FakeAudits();
     final FakeRetirements retirements = new FakeRetirements();
     final FakeBackups backups = new FakeBackups();
+    final FakeErasures erasures = new FakeErasures();
     /** What was counted. */
     final HttpCounters counters = new HttpCounters();
 
@@ -75,6 +76,7 @@ final class RunningNode implements AutoCloseable {
                 audits,
                 retirements,
                 backups,
+                erasures,
                 withFaults ? Optional.of(faults) : Optional.empty(),
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
                 metrics.observed(),

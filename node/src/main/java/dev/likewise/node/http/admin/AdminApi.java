@@ -35,6 +35,7 @@ public final class AdminApi {
 
         ChangeRoutes changes =
                 new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
+        ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", node::readiness),
@@ -48,6 +49,8 @@ public final class AdminApi {
                 RouteSpec.get("/v1/admin/members", node::members),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", erasures::order),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", erasures::audit),
                 RouteSpec.get("/v1/admin/state", node::digests),
                 RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", backend.config()))),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),

@@ -55,8 +55,8 @@ public final class Bounds {
                 case "maximum" -> values.put("too much", number(bound, 1));
                 case "minLength" -> values.put("too short", text(bound.asInt() - 1));
                 case "maxLength" -> values.put("too long", text(bound.asInt() + 1));
-                case "minItems" -> values.put("too few", items(bound.asInt() - 1));
-                case "maxItems" -> values.put("too many", items(bound.asInt() + 1));
+                case "minItems" -> values.put("too few", items(schema, bound.asInt() - 1));
+                case "maxItems" -> values.put("too many", items(schema, bound.asInt() + 1));
                 case "items" -> beyond(bound).forEach((why, item) -> values.put("an item " + why, list(item)));
                 default -> {}
             }
@@ -76,8 +76,8 @@ public final class Bounds {
                 case "maximum" -> values.put("the most", bound);
                 case "minLength" -> values.put("the shortest", text(bound.asInt()));
                 case "maxLength" -> values.put("the longest", text(bound.asInt()));
-                case "minItems" -> values.put("the fewest", items(bound.asInt()));
-                case "maxItems" -> values.put("the most", items(bound.asInt()));
+                case "minItems" -> values.put("the fewest", items(schema, bound.asInt()));
+                case "maxItems" -> values.put("the most", items(schema, bound.asInt()));
                 case "items" -> at(bound).forEach((why, item) -> values.put("an item, " + why, list(item)));
                 default -> {}
             }
@@ -97,10 +97,13 @@ public final class Bounds {
         return NODES.numberNode(bound.decimalValue().add(BigDecimal.valueOf(more)));
     }
 
-    private static ArrayNode items(int size) {
+    /** Repeats the example of an item if it has one, because made-up items would not fit a pattern. */
+    private ArrayNode items(JsonNode schema, int size) {
+        JsonNode example =
+                document.follow(schema.path("items")).path("examples").path(0);
         ArrayNode items = NODES.arrayNode();
         for (int i = 0; i < size; i++) {
-            items.add("u" + i);
+            items.add(example.asText("u" + i));
         }
         return items;
     }

@@ -1,0 +1,121 @@
+package dev.likewise.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.local.LocalCluster.LocalNode;
+import dev.likewise.cli.local.LocalCluster.Ports;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Time;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code forget}, {@code void}, and the audit of their receipts, against two regions. */
+class EraseCommandTest {
+    /** {@code printf %s ann | sha256sum} begins with these digits. */
+    private static final String RECEIPT_OF_ANN = "user-49915e0d7d4b402e3017d010bc1c0e83";
+
+    @TempDir
+    static Path dir;
+
+    private static LocalCluster cluster;
+    private static LocalNode us;
+    private static LocalNode eu;
+
+    @BeforeAll
+    static void start() {
+        cluster = new LocalCluster(dir.resolve("data"));
+        cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+        us = cluster.nodes().get(0);
+        eu = cluster.nodes().get(1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static void like(String post, String user) {
+        assertThat(CommandRun.of("like", post, "--user", user, "--url", us.http())
+                        .exitCode())
+                .isZero();
+    }
+
+    private static boolean likes(String post, String user) {
+        return CommandRun.of("liked", post, "--user", user, "--url", us.http()).exitCode() == ExitCode.OK;
+    }
+
+    @Test
+    void forgetAsksFirstAndGivesAReceiptThatTheAuditKnows() {
+        like("p1", "ann");
+        like("p2", "ann");
+
+        assertThat(CommandRun.of("forget", "--user", "ann", "--dry-run", "--admin", us.admin())
+                        .lines())
+                .containsExactly("would remove 2 likes of 1 user, in all regions");
+        assertThat(CommandRun.of("forget", "--user", "ann", "--admin", us.admin())
+                        .err())
+                .contains("nothing is removed: answer with forget on a terminal, or give --yes");
+        assertThat(likes("p1", "ann")).isTrue();
+
+        CommandRun forget = CommandRun.withNodes("forget", "--user", "ann", "--yes", "--admin", us.admin());
+
+        assertThat(forget.exitCode()).as(forget.toString()).isZero();
+        assertThat(forget.lines()).startsWith("receipt " + RECEIPT_OF_ANN, "removed 2 likes of 1 user");
+        assertThat(forget.out()).contains("up to 16 days", "audit --receipt " + RECEIPT_OF_ANN);
+        assertThat(likes("p1", "ann")).isFalse();
+        CommandRun audit = CommandRun.of("audit", "--receipt", RECEIPT_OF_ANN, "--admin", us.admin());
+        assertThat(audit.exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(audit.out())
+                .contains("likes removed; tombstones and logs expire", "0 of 1 name gone", "not asked: eu/eu-1/");
+    }
+
+    @Test
+    void voidSaysWhichRegionIsAwayAndTheNodeFinishesLater() throws IOException {
+        Path bots = Files.writeString(dir.resolve("bots.txt"), "\uFEFFbot1\r\n\nbot2\nbot1\n");
+        like("p3", "bot1");
+        like("p3", "bot2");
+        CommandRun.of("link", "eu", "--cut", "--admin", us.admin());
+
+        CommandRun run = CommandRun.withNodes("void", "--users", bots.toString(), "--yes", "--admin", us.admin());
+
+        CommandRun.of("link", "eu", "--heal", "--admin", us.admin());
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+        assertThat(run.out()).contains("removed 2 likes of 2 users, but not in eu, which is away");
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(CommandRun.of(
+                                        "audit", "--receipts", bots + ".receipts", "--json", "--admin", eu.admin())
+                                .out())
+                        .contains("\"state\":\"removed\"")
+                        .doesNotContain("open", "unknown"));
+        await().until(() -> us.node().view().freshness().behind().isEmpty());
+    }
+
+    @Test
+    void theOperatorsOwnNameInTheEnvironmentIsNotForgotten() {
+        CommandRun run = CommandRun.with(Map.of("LIKEWISE_USER", "me"), "forget", "--yes", "--admin", us.admin());
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("give either --user or --post");
+    }
+
+    @Test
+    void aBadLineStopsVoidBeforeAnythingIsRemoved() throws IOException {
+        like("p4", "bob");
+        Path bots = Files.writeString(dir.resolve("bad.txt"), "bob\nname\twith a tab\n");
+
+        CommandRun run = CommandRun.of("void", "--users", bots.toString(), "--yes", "--admin", us.admin());
+
+        assertThat(run.err()).contains("bad.txt, line 2: holds a control character");
+        assertThat(likes("p4", "bob")).isTrue();
+    }
+}

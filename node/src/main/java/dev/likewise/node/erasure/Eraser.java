@@ -1,0 +1,340 @@
+package dev.likewise.node.erasure;
+
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.DatedTaps.NotWrittenException;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasure.Kind;
+import dev.likewise.node.api.Erasures;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Settings;
+import dev.likewise.node.disk.DataFiles;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.node.engine.SystemClock;
+import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.replication.store.MemberRow;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.StoredRegister;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the orders to forget a user or a post. Safe for all threads.
+ *
+ * <p>One node works on an order: the node that wrote it, or its heir. If all nodes did, each would take the same like
+ * back, and counts would be far too low for a moment. That node unlikes everything that it has of the name, again and
+ * again. It ends the order after a pass that began when it had all taps of all nodes up to the time of the order. So a
+ * region that is cut off keeps the order open, and its likes are removed when they arrive.
+ *
+ * <p>All state is in replicated registers, so a restart loses nothing.
+ */
+public final class Eraser implements Erasures, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
+    private static final int PAGE = 1_000;
+    private static final long LOOK_MILLIS = 250;
+    private static final long STOP_SECONDS = 10;
+
+    /** A pass that leaves orders open is followed by a pause this many times as long. A cut may last for days. */
+    private static final int PAUSE_FACTOR = 10;
+
+    private final Engine engine;
+    private final ShardPlacement placement;
+    private final SystemClock clock;
+    private final long driftMicros;
+    private final long goneWithinMillis;
+    private final Scrubber scrubber;
+    private final ScheduledThreadPoolExecutor passes = thread("likewise-erasing");
+    private final ScheduledThreadPoolExecutor requests = thread("likewise-erasure-orders");
+    private final ScheduledThreadPoolExecutor scrubs = thread("likewise-scrubbing");
+    private final AtomicBoolean auditing = new AtomicBoolean();
+
+    /** When the next pass is due, in ticks. */
+    private volatile long passAt;
+
+    public Eraser(NodeConfig config, Engine engine, DataFiles files, SystemClock clock) {
+        Settings settings = config.settings();
+        this.engine = engine;
+        this.placement = config.placement();
+        this.clock = clock;
+        this.driftMicros = config.replica().maxClockDriftMicros();
+        this.goneWithinMillis = goneWithinMillis(settings);
+        this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis());
+        this.passAt = clock.ticks();
+    }
+
+    /**
+     * A tombstone waits for late taps before it is settled. The settled one may then wait as long again, behind younger
+     * tombstones. The last record with the name stays in the log, and stored answers expire by whole days.
+     */
+    private static long goneWithinMillis(Settings settings) {
+        long logs = Math.max(
+                settings.replication().eventsRetentionMillis(),
+                settings.replication().logRetentionMillis());
+        long answers = settings.store().receiptTtlMillis() + TimeUnit.DAYS.toMillis(2);
+        return 2 * settings.replication().tapAgeLimitMillis()
+                + Math.max(logs, answers)
+                + settings.audit().scrubMillis();
+    }
+
+    /** The thread starts with its first task. */
+    private static ScheduledThreadPoolExecutor thread(String name) {
+        return new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name));
+    }
+
+    /** Begins to look for orders, and for scrubs that are due. */
+    public void start() {
+        passes.scheduleWithFixedDelay(this::passIfDue, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        scrubs.scheduleWithFixedDelay(scrubber::scrubIfDue, 1, 1, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public CompletionStage<Orders> order(List<Erasure> erasures) {
+        return on(requests, () -> {
+            write(erasures.stream().map(Erasure::order).toList(), 1);
+            passAt = clock.ticks();
+            LOG.info("{} orders to forget a user or a post", erasures.size());
+            return progress(erasures);
+        });
+    }
+
+    @Override
+    public CompletionStage<Orders> look(List<Erasure> erasures) {
+        return on(requests, () -> progress(erasures));
+    }
+
+    @Override
+    public CompletionStage<ErasureAudit> audit(List<String> receipts, boolean scrub) {
+        if (!auditing.compareAndSet(false, true)) {
+            return CompletableFuture.failedStage(new IllegalStateException("another audit of receipts is under way"));
+        }
+        CompletableFuture<ErasureAudit> answer = new CompletableFuture<>();
+        on(scrubs, () -> scrubber.audit(receipts, scrub)).whenComplete((audit, failure) -> {
+            // Before the answer, because its receiver may start the next audit.
+            auditing.set(false);
+            if (failure == null) {
+                answer.complete(audit);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
+        return answer;
+    }
+
+    private <T> CompletableFuture<T> on(ExecutorService thread, Callable<T> work) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        try {
+            thread.execute(() -> {
+                try {
+                    engine.refusalOfReads().ifPresent(why -> {
+                        throw new IllegalStateException(why);
+                    });
+                    answer.complete(work.call());
+                } catch (NotWrittenException | StoreException | IllegalStateException | UncheckedIOException e) {
+                    answer.completeExceptionally(new IllegalStateException(e.getMessage(), e));
+                } catch (InterruptedException e) {
+                    answer.completeExceptionally(new IllegalStateException("the node stops", e));
+                } catch (Exception bug) {
+                    LOG.error("an erasure failed", bug);
+                    answer.completeExceptionally(new IllegalStateException("a bug: " + bug, bug));
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            answer.completeExceptionally(new IllegalStateException("the node stops", e));
+        }
+        return answer;
+    }
+
+    private Orders progress(List<Erasure> erasures) throws InterruptedException {
+        List<Progress> all = new ArrayList<>();
+        for (Erasure erasure : erasures) {
+            String receipt = erasure.receipt();
+            List<StoredRegister> found =
+                    engine.reads().registers(List.of(erasure.order(), Erasure.receiptKey(receipt)));
+            State state = found.get(0).register().present()
+                    ? State.OPEN
+                    : found.get(1).register().present() ? State.REMOVED : State.UNKNOWN;
+            all.add(new Progress(receipt, state, likes(erasure)));
+        }
+        return new Orders(all, List.copyOf(engine.freshness().behind()), goneWithinMillis);
+    }
+
+    private long likes(Erasure erasure) throws InterruptedException {
+        if (erasure.kind() == Kind.POST) {
+            return engine.reads().columns(Subject.post(erasure.id())).count();
+        }
+        long[] likes = {0};
+        forRowsOf(erasure.id(), Relation.LIKE, keys -> likes[0] += keys.size());
+        return likes[0];
+    }
+
+    private void passIfDue() {
+        long began = clock.ticks();
+        if (began < passAt || engine.refusal().isPresent()) {
+            return;
+        }
+        long due = passAt;
+        try {
+            Instant heard = engine.freshness().asOf();
+            for (Kind kind : Kind.values()) {
+                pass(kind, HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, heard)));
+            }
+        } catch (NotWrittenException | StoreException | IllegalStateException e) {
+            LOG.debug("The orders to forget stay open: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException bug) {
+            // An exception would end the schedule.
+            LOG.error("an erasure failed", bug);
+        }
+        // A new order has moved the time, and must not wait.
+        if (passAt == due) {
+            passAt = clock.ticks()
+                    + (engine.freshness().behind().isEmpty() ? 0 : PAUSE_FACTOR * (clock.ticks() - began));
+        }
+    }
+
+    /** @param heard this node had all taps of all nodes up to this time before the pass began */
+    private void pass(Kind kind, HybridTimestamp heard) throws InterruptedException {
+        if (engine.reads().columns(kind.orders()).counting().isEmpty()) {
+            return;
+        }
+        List<PresentMember> orders = engine.reads().members(kind.orders(), "", PAGE);
+        while (!orders.isEmpty()) {
+            List<PresentMember> own = orders.stream()
+                    .filter(order -> engine.members()
+                            .heirOf(order.register().stamp().replica())
+                            .equals(engine.self()))
+                    .toList();
+            remove(own.stream().map(order -> new Erasure(kind, order.member())).toList());
+            end(kind, own.stream().filter(order -> isHeard(order, heard)).toList());
+            orders = engine.reads()
+                    .members(kind.orders(), orders.get(orders.size() - 1).member(), PAGE);
+        }
+    }
+
+    /** A like from before the order may have a later stamp, if its node's clock is ahead. */
+    private boolean isHeard(PresentMember order, HybridTimestamp heard) {
+        return heard.micros() > order.register().stamp().time().micros() + driftMicros;
+    }
+
+    /** Takes back all that some users or posts have. Small ones share a write, because each write waits for a sync. */
+    private void remove(List<Erasure> erasures) throws InterruptedException {
+        List<RegisterKey> waiting = new ArrayList<>();
+        Page removing = keys -> {
+            waiting.addAll(keys);
+            if (waiting.size() >= PAGE) {
+                write(waiting, 0);
+                waiting.clear();
+            }
+        };
+        for (Erasure erasure : erasures) {
+            String id = erasure.id();
+            if (erasure.kind() == Kind.USER) {
+                forRowsOf(id, Relation.LIKE, removing);
+                forRowsOf(id, Relation.AUTHOR, removing);
+                forMembersOf(new Subject(Relation.HIDES_COUNTS, id), removing);
+            } else {
+                forMembersOf(Subject.post(id), removing);
+                forMembersOf(new Subject(Relation.AUTHOR, id), removing);
+                forMembersOf(new Subject(Relation.HIDES_COUNT, id), removing);
+            }
+        }
+        write(waiting, 0);
+    }
+
+    /** Writes the receipts first. After a crash between the two writes, the next pass writes both again. */
+    private void end(Kind kind, List<PresentMember> orders) throws InterruptedException {
+        List<RegisterKey> receipts = new ArrayList<>();
+        List<Dated> ends = new ArrayList<>();
+        for (PresentMember order : orders) {
+            Erasure erasure = new Erasure(kind, order.member());
+            receipts.add(Erasure.receiptKey(erasure.receipt()));
+            // Not the time of day: an order that was repeated during this pass must stay open.
+            ends.add(new Dated(
+                    erasure.order(), 0, order.register().stamp().time().next()));
+        }
+        write(receipts, 1);
+        DatedTaps.write(engine, ends);
+        if (!orders.isEmpty()) {
+            LOG.info("{} orders to forget a {} have ended", orders.size(), kind.label());
+        }
+    }
+
+    /** Writes registers with the time of day, or just above their stamps if a clock was ahead. */
+    private void write(List<RegisterKey> keys, int weight) throws InterruptedException {
+        HybridTimestamp now = HybridTimestamp.ofMicros(clock.wallMicros());
+        List<StoredRegister> held = engine.reads().registers(keys);
+        List<Dated> taps = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Register register = held.get(i).register();
+            if (weight > 0 || register.present()) {
+                taps.add(new Dated(
+                        keys.get(i),
+                        weight,
+                        HybridTimestamp.max(now, CountingRule.lastTime(register).next())));
+            }
+        }
+        DatedTaps.write(engine, taps);
+    }
+
+    /** Takes the keys of some present registers. */
+    private interface Page {
+        void take(List<RegisterKey> keys) throws InterruptedException;
+    }
+
+    private void forRowsOf(String user, int relation, Page page) throws InterruptedException {
+        Optional<MemberRow> after = Optional.empty();
+        do {
+            List<MemberRow> rows = engine.store().memberRows(user, relation, after, PAGE);
+            page.take(rows.stream().map(MemberRow::key).toList());
+            after = rows.size() < PAGE ? Optional.empty() : Optional.of(rows.get(PAGE - 1));
+        } while (after.isPresent());
+    }
+
+    private void forMembersOf(Subject subject, Page page) throws InterruptedException {
+        for (int number : placement.shardsOf(subject)) {
+            ShardReader shard = engine.store().shard(number);
+            String after = "";
+            do {
+                List<PresentMember> members = shard.presentMembers(subject, after, PAGE);
+                page.take(members.stream()
+                        .map(present -> new RegisterKey(subject, present.member()))
+                        .toList());
+                after = members.size() < PAGE ? "" : members.get(PAGE - 1).member();
+            } while (!after.isEmpty());
+        }
+    }
+
+    /** Stops the work. It goes on after the next start. A scrub that rewrites files ends when the store closes. */
+    @Override
+    public void close() {
+        List.of(scrubs, requests, passes).forEach(ExecutorService::shutdownNow);
+        try {
+            passes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,312 @@
+package dev.likewise.node;
+
+import static dev.likewise.node.TestCluster.count;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasures.State;
+import dev.likewise.node.api.Erasures.Traces;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.replication.replica.Input.Dated;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three regions with the default times for tombstones, logs and scrubs. Their clocks are moved, so days pass. */
+class ForgettingTest {
+    // These sort first and last, so the manifest has them as the bounds of table files.
+    private static final String USER = "0-Zq7xKv93LmWp";
+    private static final String POST = "zz-Hd4Rt82YbNc";
+
+    private static final Erasure OF_USER = new Erasure(Erasure.Kind.USER, USER);
+    private static final Erasure OF_POST = new Erasure(Erasure.Kind.POST, POST);
+    private static final List<Erasure> BOTH = List.of(OF_USER, OF_POST);
+    private static final Duration DAY = Duration.ofDays(1);
+
+    @TempDir
+    Path dir;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<Node> nodes = new ArrayList<>();
+    private TestCluster cluster;
+    private Node us;
+    private Node eu;
+    private Node ap;
+
+    @BeforeEach
+    void start() {
+        cluster = new TestCluster(dir);
+        us = found("us");
+        eu = found("eu");
+        ap = found("ap");
+        eventually(() ->
+                nodes.forEach(node -> assertThat(node.view().members().active()).hasSize(3)));
+    }
+
+    private Node found(String region) {
+        Node node = cluster.start(cluster.config(region)
+                .with("found", "true")
+                .with("purge-every", "100ms")
+                .with("trim-every", "100ms"));
+        nodes.add(node);
+        return node;
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void namesLeaveAllNodesAlsoOneThatWasCutOffForADay() throws Exception {
+        for (Node node : nodes) {
+            send(node, "POST", "/v1/posts/p" + nodes.indexOf(node) + "/likes", USER, "");
+            send(node, "POST", "/v1/posts/" + POST + "/likes", "u" + nodes.indexOf(node), "");
+        }
+        send(eu, "POST", "/v1/posts/p1/likes", "stays", "");
+        send(eu, "PUT", "/v1/me/settings", USER, "{\"hide_counts\":true}");
+        send(eu, "PUT", "/v1/posts/p2/settings", "any", "{\"author\":\"" + USER + "\",\"hide_count\":false}");
+        send(eu, "PUT", "/v1/posts/" + POST + "/settings", "any", "{\"author\":\"ann\",\"hide_count\":true}");
+        DatedTaps.write(eu.taps(), List.of(new Dated(RegisterKey.base(POST), 500, HybridTimestamp.ofMicros(1))));
+        cluster.awaitConverged();
+        // A backup flushes, so the names are in table files too.
+        for (Node node : nodes) {
+            backUp(node, "old");
+        }
+        cutOff(true);
+        send(ap, "POST", "/v1/posts/before/likes", USER, "");
+
+        long stated = us.erasures().order(BOTH).toCompletableFuture().get().goneWithinMs();
+
+        assertThat(stated).isEqualTo(Duration.ofDays(16).toMillis());
+        eventually(() -> assertThat(List.of(count(eu, "p0"), count(eu, "p1"), count(eu, "p2"), count(eu, POST)))
+                .containsExactly(0L, 1L, 0L, 0L));
+        moveClocks(DAY);
+        eventually(() -> send(ap, "POST", "/v1/posts/meanwhile/likes", USER, ""));
+        send(ap, "POST", "/v1/posts/" + POST + "/likes", "u9", "");
+        eventually(() -> assertThat(us.view().freshness().behind()).containsExactly("ap"));
+        assertThat(states(us)).containsOnly(State.OPEN);
+
+        cutOff(false);
+
+        awaitStates(State.REMOVED);
+        for (Node node : nodes) {
+            eventually(() -> assertThat(
+                            Stream.of("before", "meanwhile", "p2", POST).map(post -> count(node, post)))
+                    .containsOnly(0L));
+            assertThat(node.reads().likesOf(USER, Optional.empty(), 10)).isEmpty();
+            assertThat(feed(node)).contains(USER, POST);
+        }
+        assertThat(filesWithAName(dir.resolve("us"))).isNotEmpty();
+
+        // The order ended on day 1. Tombstones are settled a day later, and that record stays for a week.
+        moveClocks(DAY.multipliedBy(2).plusMinutes(10));
+        eventually(() -> nodes.forEach(node -> assertThat(node.reads()
+                        .registers(List.of(
+                                RegisterKey.like("meanwhile", USER),
+                                RegisterKey.like("p1", USER),
+                                RegisterKey.like(POST, "u9"),
+                                OF_USER.order(),
+                                OF_POST.order())))
+                .allMatch(stored -> stored.isNone())));
+        cluster.awaitConverged();
+        moveClocks(DAY.multipliedBy(9).plusMinutes(20));
+        for (Node node : nodes) {
+            eventually(() -> assertThat(feed(node)).doesNotContain(USER, POST));
+            eventually(() -> assertThat(dir.resolve(node.view().self().region()).resolve("scrubbed"))
+                    .exists());
+        }
+        moveClocks(DAY.plusMillis(stated));
+
+        awaitStates(State.GONE);
+        for (Node node : nodes) {
+            assertThat(filesWithAName(dir.resolve(node.view().self().region()))).isEmpty();
+            assertThat(filesWithAName(backUp(node, "new"))).isEmpty();
+            assertThat(count(node, "p1")).isOne();
+        }
+        assertThat(filesWithAName(dir.resolve("old-us"))).isNotEmpty();
+
+        // The names may be used again.
+        eventually(() -> send(eu, "POST", "/v1/posts/" + POST + "/likes", USER, ""));
+        eventually(() -> nodes.forEach(node -> assertThat(count(node, POST)).isOne()));
+    }
+
+    @Test
+    void aRingOfBotsLeavesTheCountsAndOneNodeTakesTheLikesBack() throws Exception {
+        TestCluster.likes(us, 0, 600);
+        TestCluster.likes(eu, 600, 1_200);
+        cluster.awaitConverged();
+        cutOff(true);
+        TestCluster.likes(ap, 1_000, 1_500);
+        List<Erasure> bots = IntStream.range(500, 1_400)
+                .mapToObj(user -> new Erasure(Erasure.Kind.USER, "u" + user))
+                .toList();
+
+        eu.erasures().order(bots).toCompletableFuture().get();
+
+        TestCluster.awaitTotals(500, us, eu);
+        moveClocks(DAY);
+        cutOff(false);
+        TestCluster.awaitTotals(600, us, eu, ap);
+        eventually(() -> assertThat(
+                        ap.erasures().look(bots).toCompletableFuture().get().erasures())
+                .allMatch(one -> one.state() == State.REMOVED && one.likes() == 0));
+        assertThat(feed(us)).doesNotContain("like_removed");
+    }
+
+    @Test
+    void anHeirEndsTheOrderOfARetiredNodeAndThatNodeDoesNotBringLikesBack() throws Exception {
+        ReplicaId retired = ap.view().self();
+        send(us, "POST", "/v1/posts/p0/likes", USER, "");
+        cluster.awaitConverged();
+        // Without word from eu, ap cannot end its order.
+        cut(ap, "eu", true);
+        ap.erasures().order(List.of(OF_POST)).toCompletableFuture().get();
+        eventually(() -> assertThat(states(us)).containsExactly(State.UNKNOWN, State.OPEN));
+        cutOff(true);
+        send(ap, "POST", "/v1/posts/p1/likes", USER, "");
+        send(ap, "POST", "/v1/posts/p1/likes", "stays", "");
+        us.erasures().order(List.of(OF_USER)).toCompletableFuture().get();
+
+        us.retirements().retire(retired).toCompletableFuture().get();
+
+        eventually(() -> assertThat(states(us)).containsOnly(State.REMOVED));
+        cutOff(false);
+        eventually(() -> assertThat(dir.resolve("ap/set-aside/" + retired.incarnation() + "/report.jsonl"))
+                .content()
+                .contains("stays")
+                .doesNotContain(USER));
+        cluster.awaitConverged();
+        assertThat(us.reads().members(new Subject(Relation.LIKE, "p1"), "", 10))
+                .extracting(liker -> liker.member())
+                .containsExactly("stays");
+        assertThat(ap.erasures()
+                        .audit(List.of(OF_USER.receipt()), false)
+                        .toCompletableFuture()
+                        .get()
+                        .setAside())
+                .isOne();
+    }
+
+    private void cutOff(boolean cut) {
+        cut(ap, "us", cut);
+        cut(ap, "eu", cut);
+    }
+
+    private static void cut(Node node, String peer, boolean cut) {
+        if (cut) {
+            node.faults()
+                    .orElseThrow()
+                    .putLinkFault(peer, new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        } else {
+            node.faults().orElseThrow().healLink(peer);
+        }
+    }
+
+    private void moveClocks(Duration ahead) {
+        nodes.forEach(node -> node.faults().orElseThrow().setClockOffsetMillis(ahead.toMillis()));
+    }
+
+    private void awaitStates(State expected) {
+        nodes.forEach(node -> eventually(() -> assertThat(traces(node)).allMatch(one -> one.state() == expected)));
+    }
+
+    private static List<State> states(Node node) throws Exception {
+        return traces(node).stream().map(Traces::state).toList();
+    }
+
+    private static List<Traces> traces(Node node) throws Exception {
+        return node.erasures()
+                .audit(BOTH.stream().map(Erasure::receipt).toList(), false)
+                .toCompletableFuture()
+                .get(30, TimeUnit.SECONDS)
+                .erasures();
+    }
+
+    private Path backUp(Node node, String name) throws Exception {
+        return node.backups()
+                .backUp(new BackupName(name + "-" + node.view().self().region()))
+                .toCompletableFuture()
+                .get()
+                .path();
+    }
+
+    /** Sends a tap with an idempotency key, or changes settings. */
+    private void send(Node node, String method, String path, String user, String body) throws Exception {
+        HttpResponse<String> answer = http.send(
+                request(node, path)
+                        .header("X-User-Id", user)
+                        .header("Idempotency-Key", Long.toString(System.nanoTime()))
+                        .header("Content-Type", "application/json")
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
+    }
+
+    private String feed(Node node) throws Exception {
+        HttpResponse<String> answer =
+                http.send(request(node, "/v1/events").build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+
+    private static HttpRequest.Builder request(Node node, String path) {
+        return HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path))
+                .version(HttpClient.Version.HTTP_1_1);
+    }
+
+    /** Searches the bytes, also for the hexadecimal form that RocksDB's own log uses. */
+    private static List<Path> filesWithAName(Path root) throws IOException {
+        List<String> forms = Stream.of(USER, POST)
+                .flatMap(name -> Stream.of(
+                        name, HexFormat.of().withUpperCase().formatHex(name.getBytes(StandardCharsets.UTF_8))))
+                .toList();
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try {
+                    String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+                    if (forms.stream().anyMatch(bytes::contains)) {
+                        found.add(file);
+                    }
+                } catch (NoSuchFileException deletedMeanwhile) {
+                    // Then it holds no name.
+                }
+            }
+        }
+        return found;
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
+    }
+}

@@ -36,6 +36,7 @@ public final class AdminApi {
         ChangeRoutes changes =
                 new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
         MovingRoutes moving = new MovingRoutes(backend.taps(), backend.reads(), backend.view(), backend.clock(), pool);
+        ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", node::readiness),
@@ -51,6 +52,8 @@ public final class AdminApi {
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", moving::importLines),
                 RouteSpec.get("/v1/admin/export", Media.NDJSON, moving::export),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", erasures::order),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", erasures::audit),
                 RouteSpec.get("/v1/admin/state", node::digests),
                 RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", backend.config()))),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),

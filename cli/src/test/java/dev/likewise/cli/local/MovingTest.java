@@ -322,7 +322,7 @@ class MovingTest {
             out.write(HEADER);
             for (int i = 0; i < likes; i++) {
                 // The last digit differs between the likes of one user, so no line comes twice.
-                long post = (long) (Math.pow(random.nextDouble(), 3) * likes / 100) * 100 + i / users;
+                long post = Math.round(Math.pow(random.nextDouble(), 3) * likes / 100) * 100 + i / users;
                 out.write("p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,\n");
             }
         }

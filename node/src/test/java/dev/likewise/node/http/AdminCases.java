@@ -133,8 +133,8 @@ final class AdminCases {
                 in.named("an import that the disk does not take")
                         .after(running -> running.node.failing = true)
                         .refused(503, "outcome-unknown"),
-                out,
                 out.named("the second page").to(EXPORT + "?cursor=MQ"),
+                out,
                 out.named("the third page").to(EXPORT + "?cursor=Mg"),
                 out.named("the last page").to(EXPORT + "?cursor=Mw"),
                 out.named("a page after the last").to(EXPORT + "?cursor=NA").refusedFor("cursor"),

@@ -41,6 +41,9 @@ enum FaultKind {
             "strace",
             "strace");
 
+    /** Commands that need root. Many systems let only root trace a process that is not its own child. */
+    private static final Set<String> FOR_ROOT = Set.of("nft", "mkfs.ext4", "xfs_io", "strace");
+
     private final Target target;
     private final String about;
 
@@ -92,9 +95,7 @@ enum FaultKind {
                 return Optional.of(command + " (Debian: apt-get install " + PACKAGES.get(command) + ")");
             }
         }
-        // Many systems let only root trace a process that is not its own child.
-        boolean needsRoot = this == FSYNC || tools().contains(Tool.FIREWALL) || tools().contains(Tool.DISKS);
-        if (needsRoot && !"root".equals(System.getProperty("user.name"))) {
+        if (commands.stream().anyMatch(FOR_ROOT::contains) && !"root".equals(System.getProperty("user.name"))) {
             return Optional.of("root");
         }
         return Optional.empty();

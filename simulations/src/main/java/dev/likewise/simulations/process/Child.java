@@ -85,7 +85,7 @@ public final class Child implements AutoCloseable {
         if (!process.isAlive()) {
             List<String> lines = printed().lines().toList();
             throw new IllegalStateException("the process ended with exit code " + process.exitValue() + ". "
-                    + printed.getFileName() + " ends so:\n"
+                    + printed.getFileName() + " ends with:\n"
                     + String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
         }
     }

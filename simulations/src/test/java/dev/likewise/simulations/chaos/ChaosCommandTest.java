@@ -91,7 +91,7 @@ class ChaosCommandTest {
         assertThat(printed.toString())
                 .containsPattern(
                         "The first trouble, at .* s: " + (faults.equals("kill") ? "kill" : "a node does not run")
-                                + ": .*the process ended with exit code 137. ..-1.log ends so:")
+                                + ": .*the process ended with exit code 137. ..-1.log ends with:")
                 .contains("\nready\n");
     }
 

@@ -19,8 +19,10 @@ import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Frames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -51,6 +53,7 @@ public final class Gossip {
     private final Set<String> unmet;
 
     private Optional<FormerLives> formerLives = Optional.empty();
+    private String health = "";
     private boolean allMet;
     private long lastLinkId;
     private boolean stopped;
@@ -105,7 +108,8 @@ public final class Gossip {
                         link, remoteAddress, dialled, settings.placement().shards(), now.ticks()));
         added.heardSomething(now.ticks());
         links.add(added);
-        driver.write(link, added.hello(now, settings, self, run, knowledge()));
+        // The other side is still unknown, so the Hello says nothing of this node's health.
+        driver.write(link, added.hello(now, settings, self, run, knowledge("")));
     }
 
     /** Handles a frame. Ignores it if this side has closed the link. */
@@ -306,15 +310,27 @@ public final class Gossip {
             if (now.ticks() - link.lastHeardTicks() >= settings.linkTimeoutMillis()) {
                 drop(now, link, "nothing heard for " + settings.linkTimeoutMillis() + " ms");
             } else if (links.isUp(link) && link.isReportDue(now, settings.heartbeatMillis())) {
-                driver.write(link.id, link.heartbeat(now, knowledge()));
+                driver.write(link.id, link.heartbeat(now, knowledge(health)));
             }
         }
         region.tick(now);
         dial(now);
     }
 
-    private Knowledge knowledge() {
-        return new Knowledge(members.table(), views.get(), unmet.isEmpty());
+    private Knowledge knowledge(String ofHealth) {
+        return new Knowledge(members.table(), views.get(), unmet.isEmpty(), ofHealth);
+    }
+
+    /** Sets what this node says of its health. The peers get it with the next heartbeat. */
+    public void tellHealth(String note) {
+        health = note;
+    }
+
+    /** What each linked peer said last of its health; the text is empty if it said nothing. */
+    public Map<ReplicaId, String> healthOfPeers() {
+        Map<ReplicaId, String> notes = new TreeMap<>();
+        links.peers().forEach(peer -> links.to(peer).ifPresent(link -> notes.put(peer, link.heard.health())));
+        return notes;
     }
 
     /** Allows the shards to purge. Until all configured peers are met, an unknown member may need a tombstone. */

@@ -36,16 +36,17 @@ final class Reports {
      * @param members all replicas that it knows
      * @param views its shards, by number
      * @param allMet whether it has met all its configured peers
+     * @param health what it says of its health; empty for nothing
      */
-    record Knowledge(MemberTable members, List<ShardView> views, boolean allMet) {}
+    record Knowledge(MemberTable members, List<ShardView> views, boolean allMet, String health) {}
 
     /** Writes this side's reports, and remembers them until the peer confirms one. */
     static final class Writer {
         private static final int UNSEEN_MAX = 64;
 
-        private record Sent(long ticks, MemberTable members, List<ShardView> views) {}
+        private record Sent(long ticks, MemberTable members, List<ShardView> views, String health) {}
 
-        private static final Sent NOTHING = new Sent(0, MemberTable.EMPTY, List.of());
+        private static final Sent NOTHING = new Sent(0, MemberTable.EMPTY, List.of(), "");
 
         private final NavigableMap<Long, Sent> unseen = new TreeMap<>();
         private Sent seen = NOTHING;
@@ -58,10 +59,13 @@ final class Reports {
                     .setWallMicros(now.wallMicros())
                     .setAllMet(known.allMet());
             addMembers(report, known.members());
+            if (!known.health().equals(seen.health())) {
+                report.setHealth(known.health());
+            }
             for (ShardView view : known.views()) {
                 shardReport(view).ifPresent(report::addShards);
             }
-            unseen.put(number, new Sent(now.ticks(), known.members(), known.views()));
+            unseen.put(number, new Sent(now.ticks(), known.members(), known.views(), known.health()));
             if (unseen.size() > UNSEEN_MAX) {
                 unseen.pollFirstEntry();
             }
@@ -132,6 +136,7 @@ final class Reports {
         private boolean allMet;
         private long number;
         private long cameAt;
+        private String health = "";
 
         Reader(int shards) {
             views = new ArrayList<>(Collections.nCopies(shards, PeerView.NOTHING));
@@ -157,6 +162,9 @@ final class Reports {
                 checkShard(shard.getShard());
                 views.set(shard.getShard(), updated(views.get(shard.getShard()), shard));
                 shards.add(shard.getShard());
+            }
+            if (report.hasHealth()) {
+                health = report.getHealth();
             }
             number = report.getNumber();
             cameAt = ticks;
@@ -210,6 +218,11 @@ final class Reports {
 
         List<PeerView> views() {
             return List.copyOf(views);
+        }
+
+        /** What the peer said last of its health; empty if it said nothing. */
+        String health() {
+            return health;
         }
 
         /** The number of the last report taken, 0 if none. */

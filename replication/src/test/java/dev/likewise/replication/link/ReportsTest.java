@@ -43,7 +43,22 @@ class ReportsTest {
     }
 
     private Report write(MemberTable members, List<ShardView> views) {
-        return writer.next(TestNode.at(0), new Knowledge(members, views, false)).build();
+        return writer.next(TestNode.at(0), new Knowledge(members, views, false, ""))
+                .build();
+    }
+
+    @Test
+    void healthTravelsUntilThePeerHasConfirmedItAndThenNoMore() {
+        Knowledge sick = new Knowledge(MemberTable.EMPTY, views(), false, "sick");
+        writer.next(TestNode.at(0), sick);
+        Report afterALostOne = writer.next(TestNode.at(1), sick).build();
+        reader.take(afterALostOne, 1);
+        writer.seen(afterALostOne.getNumber());
+        Report unchanged = writer.next(TestNode.at(2), sick).build();
+        reader.take(unchanged, 2);
+
+        assertThat(unchanged.hasHealth()).isFalse();
+        assertThat(reader.health()).isEqualTo("sick");
     }
 
     @Test
@@ -64,7 +79,7 @@ class ReportsTest {
         reader.take(write(MemberTable.EMPTY, views()), 1);
         assertThat(reader.views()).noneMatch(PeerView::allMet);
         writer.seen(1);
-        Report met = writer.next(TestNode.at(2), new Knowledge(MemberTable.EMPTY, views(), true))
+        Report met = writer.next(TestNode.at(2), new Knowledge(MemberTable.EMPTY, views(), true, ""))
                 .build();
         assertThat(met.getShardsList()).isEmpty();
         assertThat(reader.take(met, 2)).containsExactly(0, 1, 2);
@@ -84,7 +99,7 @@ class ReportsTest {
             for (int step = 0; step < 60; step++) {
                 views = changed(views, random);
                 members = MemberTable.merge(members, Values.MEMBER_TABLE.draw(random));
-                underWay.add(sending.next(TestNode.at(step), new Knowledge(members, views, false))
+                underWay.add(sending.next(TestNode.at(step), new Knowledge(members, views, false, ""))
                         .build());
                 Collections.shuffle(underWay, new Random(random.anyLong()));
                 while (random.coin() && !underWay.isEmpty()) {
@@ -96,7 +111,7 @@ class ReportsTest {
             }
             sending.seen(receiving.number());
             heard = deliver(
-                    sending.next(TestNode.at(99), new Knowledge(members, views, false))
+                    sending.next(TestNode.at(99), new Knowledge(members, views, false, ""))
                             .build(),
                     receiving,
                     heard);

@@ -1112,6 +1112,25 @@ paths:
           $ref: "#/components/responses/Problem"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/health:
+    get:
+      operationId: clusterHealth
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: What is wrong in the whole cluster, whether data is in danger, and what to type.
+      responses:
+        "200":
+          description: the judgement of this node, also if something is wrong
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ClusterHealth"
+        "403":
+          $ref: "#/components/responses/Problem"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/members:
     get:
       operationId: members
@@ -2710,6 +2729,100 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Member"
+    ClusterHealth:
+      type: object
+      description: The sentences are for people, and may change. Programs read `level`, `danger` and `alert`.
+      required: [seen_by, level, headline, danger, data, troubles, nodes, start]
+      properties:
+        seen_by:
+          type: string
+          description: the node that answers, as region/node
+        level:
+          $ref: "#/components/schemas/HealthLevel"
+        headline:
+          type: string
+        danger:
+          $ref: "#/components/schemas/Danger"
+        data:
+          type: string
+          description: whether data is in danger, as a sentence
+        troubles:
+          type: array
+          description: the worst first
+          items:
+            $ref: "#/components/schemas/Trouble"
+        nodes:
+          type: array
+          description: all active members, those with troubles first
+          items:
+            $ref: "#/components/schemas/NodeHealth"
+        start:
+          $ref: "#/components/schemas/Step"
+    HealthLevel:
+      type: string
+      enum: [right, warning, critical]
+    Danger:
+      type: string
+      description: "`at_risk`: one more failure can lose likes. `damaged`: stored data is wrong."
+      enum: [safe, at_risk, damaged]
+    Trouble:
+      type: object
+      required: [alert, level, nodes, summary, detail, danger, data, advice, steps, runbook]
+      properties:
+        alert:
+          type: string
+          description: the Prometheus alert for the same thing; empty if there is none
+        level:
+          $ref: "#/components/schemas/HealthLevel"
+        nodes:
+          type: array
+          items:
+            type: string
+        summary:
+          type: string
+        detail:
+          type: string
+        danger:
+          $ref: "#/components/schemas/Danger"
+        data:
+          type: string
+        advice:
+          type: string
+        steps:
+          type: array
+          items:
+            $ref: "#/components/schemas/Step"
+        runbook:
+          type: string
+          description: an anchor of the page /console/runbooks
+    Step:
+      type: object
+      required: [what, command]
+      properties:
+        what:
+          type: string
+          description: where to type the command, and why
+        command:
+          type: string
+          description: a complete line for a POSIX shell
+    NodeHealth:
+      type: object
+      required: [node, replica, level, state, heard, admin]
+      properties:
+        node:
+          type: string
+        replica:
+          type: string
+        level:
+          $ref: "#/components/schemas/HealthLevel"
+        state:
+          type: string
+        heard:
+          type: boolean
+          description: whether the answer includes what this member says of itself
+        admin:
+          type: string
+          description: the URL of its admin port; empty if it never told it
     EffectiveSettings:
       type: object
       required: [settings]

@@ -1,4 +1,5 @@
 # Alerts for nodes of Likewise. Each has a runbook in docs/operations.md; tests are in ../tests, run by AlertsTest.
+# The words are those of Alert.java, which the operator's page and `likewise status` show too; AlertsTest compares them.
 # Runbook URLs are paths in this repository. Prefix them with the address at which your operators read it.
 # Each node is checked separately: every expression keeps the label `instance`, except those for a region or all nodes.
 groups:
@@ -16,7 +17,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot be scraped: the node is dead, or cannot be reached"
+          summary: "{{ $labels.instance }} cannot be reached"
+          description: "Its likes are on its disk, and the other nodes of its region have all that they confirmed. Start the node again with the same data directory, or repair its network."
           runbook_url: docs/operations.md#likewisenodedown
       - alert: LikewiseRegionDown
         # The region had a node within a day, and has none now. Also works if Prometheus forgets pods that are gone.
@@ -28,7 +30,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "no node of region {{ $labels.region }} can be scraped"
+          summary: "no node of region {{ $labels.region }} can be reached"
+          description: "The newest likes of that region may be only on its own disks. Keep these disks. Send its clients to another region. Then start its nodes again, or repair its network."
           runbook_url: docs/operations.md#likewiseregiondown
       - alert: LikewiseAllNodesDown
         # Also works if Prometheus forgets targets that are gone, as it does with pods. They have no `up` then.
@@ -38,6 +41,7 @@ groups:
           severity: critical
         annotations:
           summary: "Prometheus sees no node at all"
+          description: "Every like that was answered is on a disk. Undo the last change that all nodes share. Then start the nodes, in any order."
           runbook_url: docs/operations.md#likewiseallnodesdown
       - alert: LikewiseSiblingMissing
         # Also fires in a region without taps, and for a pod that Prometheus has forgotten.
@@ -48,6 +52,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has a sibling that is away or not in sync"
+          description: "New likes have fewer copies than you planned. Start the sibling. If it runs, check its disk and its processors."
           runbook_url: docs/operations.md#likewisesiblingmissing
       - alert: LikewiseTapsOnOneDisk
         # One disk is normal for the only node of a region, and with `acks node`.
@@ -62,6 +67,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of its taps before a sibling has them"
+          description: "If this disk is lost now, its newest likes may be lost. Do not stop this node. Bring a sibling back."
           runbook_url: docs/operations.md#likewisetapsononedisk
       - alert: LikewiseForwardsFail
         # Ignores declined forwards, because a sibling that stops declines some.
@@ -73,6 +79,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} gets no answer to {{ $value | humanizePercentage }} of its forwards"
+          description: "Another node takes these requests, so users only wait longer. Find the slow sibling of this node, and repair it or stop it."
           runbook_url: docs/operations.md#likewiseforwardsfail
       - alert: LikewiseCountDrift
         expr: likewise_count_drift_posts > 0
@@ -80,7 +87,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} posts whose counts do not match their likes"
+          summary: "{{ $labels.instance }} has counts that do not match their likes (posts: {{ $value }})"
+          description: "These counts are wrong, because a disk or the code is faulty. Keep the output of an audit. Then repair the counts."
           runbook_url: docs/operations.md#likewisecountdrift
       - alert: LikewiseViewStale
         expr: likewise_view_staleness_seconds > 10
@@ -89,6 +97,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not been up to date with {{ $labels.region }} for {{ $value | humanizeDuration }}"
+          description: "Its counts lack the newest likes of that region until they arrive. Look whether a link is down, or the node is overloaded."
           runbook_url: docs/operations.md#likewiseviewstale
       - alert: LikewiseShardImbalance
         # Shards of a node that is idle are not compared: chance alone makes them differ.
@@ -103,6 +112,7 @@ groups:
           severity: warning
         annotations:
           summary: "shard {{ $labels.shard }} of {{ $labels.instance }} takes more than three times as many taps as the others"
+          description: "No like is affected. Look for a hot post. Do nothing as long as taps are answered quickly."
           runbook_url: docs/operations.md#likewiseshardimbalance
       - alert: LikewiseErrorBudgetFast
         # At this rate, the budget of thirty days lasts two days. Taps: 99.9 % below 100 ms; reads: 99.99 % below 50 ms.
@@ -119,6 +129,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} fails or is late with {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
+          description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
           runbook_url: docs/operations.md#likewiseerrorbudgetfast
       - alert: LikewiseErrorBudgetSlow
         # At this rate, the budget lasts five days.
@@ -134,6 +145,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} fails or is late with {{ $value | humanizePercentage }} of its {{ $labels.slo }}"
+          description: "Every like that was answered is kept. This is not urgent. Find the reason before the next peak."
           runbook_url: docs/operations.md#likewiseerrorbudgetslow
       - alert: LikewiseLinkDown
         expr: likewise_link_up == 0
@@ -142,6 +154,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has no link to {{ $labels.peer }}"
+          description: "Both sides keep their likes, and exchange them later or through other nodes. Start the peer, or repair the network between the two."
           runbook_url: docs/operations.md#likewiselinkdown
       - alert: LikewiseNotWritable
         expr: likewise_writable == 0
@@ -150,6 +163,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} takes no taps"
+          description: "Every like that was answered is kept. New taps go to a sibling, or are refused. Remove the reason that the node gives. It then continues by itself."
           runbook_url: docs/operations.md#likewisenotwritable
       - alert: LikewiseClockOffset
         # Half of the default of max-clock-drift.
@@ -159,6 +173,7 @@ groups:
           severity: warning
         annotations:
           summary: "the clocks of {{ $labels.instance }} and {{ $labels.peer }} differ by {{ $value }} s"
+          description: "Counts stay exact, but an earlier tap of a user may win over a later one. Correct the clock that differs from all others."
           runbook_url: docs/operations.md#likewiseclockoffset
       - alert: LikewiseShedding
         # Ignores rate limits: a client that calls too often is no problem of the node.
@@ -168,6 +183,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sheds {{ $value | humanize }} a second: {{ $labels.reason }}"
+          description: "Clients are told to try again. Check the disk and the processors of the node. Send clients elsewhere if it is the load."
           runbook_url: docs/operations.md#likewiseshedding
       - alert: LikewiseLogNearLimit
         # A full log is normal if all peers have its records. So this fires only if a peer lacks records.
@@ -180,6 +196,7 @@ groups:
           severity: warning
         annotations:
           summary: "the logs of {{ $labels.instance }} are near their size limit, and a peer still needs them"
+          description: "The peer will fetch a snapshot, which is slower and as exact. Start the peer that lacks records, or repair its link."
           runbook_url: docs/operations.md#likewiselognearlimit
       - alert: LikewiseDiskNearFull
         expr: likewise_disk_free_bytes < 0.1 * likewise_disk_size_bytes
@@ -188,6 +205,7 @@ groups:
           severity: critical
         annotations:
           summary: "the disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+          description: "A node with a full disk refuses taps, and keeps all that it has. Free some space, or make the disk larger. Do not touch the files in db."
           runbook_url: docs/operations.md#likewisedisknearfull
       - alert: LikewiseAuditOverdue
         expr: likewise_audit_age_seconds > 2 * likewise_audit_interval_seconds and likewise_audit_interval_seconds > 0
@@ -196,6 +214,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not audited all its data for {{ $value | humanizeDuration }}"
+          description: "No damage is known, but damage would stay unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
           runbook_url: docs/operations.md#likewiseauditoverdue
       - alert: LikewiseDigestMismatch
         expr: increase(likewise_digest_mismatches_total[15m]) > 0
@@ -203,6 +222,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} and a peer have different likes although they have applied the same records"
+          description: "One of the two has lost or changed likes. The nodes restore lost likes from each other. Audit both nodes, and check the disk of the one with findings."
           runbook_url: docs/operations.md#likewisedigestmismatch
       - alert: LikewiseCertificateEnds
         # Fires three weeks before expiry. Certificates that are valid for less than fifteen weeks are renewed later, so
@@ -216,6 +236,7 @@ groups:
           severity: warning
         annotations:
           summary: "the certificate of {{ $labels.instance }} in {{ $labels.setting }} expires in {{ $value | humanizeDuration }}"
+          description: "When it has expired, others refuse this node. No like is lost. Replace the certificate and its key. The node reads them by itself."
           runbook_url: docs/operations.md#likewisecertificateends
       - alert: LikewiseFilesUnusable
         expr: likewise_unusable_files > 0
@@ -224,7 +245,29 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot read keys or certificates that were changed; a restart would fail"
+          description: "The node continues with the old ones. Do not restart the node. Put a correct file there."
           runbook_url: docs/operations.md#likewisefilesunusable
+      - alert: LikewiseUnknownKeys
+        # A node with one secret cannot tell an unknown key from a wrong signature, so both count.
+        # The window is shorter than `for`, so that one burst of forged tokens causes no alert.
+        expr: sum by (instance) (increase(likewise_tokens_refused_total{reason=~"key|signature"}[2m])) >= 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses tokens that are signed with a key that it does not know"
+          description: "Stored likes are not affected. Users with these tokens cannot tap. If your identity provider has a new key, give it to the node. Otherwise the tokens are forged."
+          runbook_url: docs/operations.md#likewiseunknownkeys
+      - alert: LikewiseBackupFailed
+        # Waits, so that a job which tries again causes no alert.
+        expr: likewise_backup_failed == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the last backup of {{ $labels.instance }} failed"
+          description: "Likes since the last good backup are only on the disks of the nodes. Remove the reason that the node gives. Then make a backup."
+          runbook_url: docs/operations.md#likewisebackupfailed
       - alert: LikewiseBackupOld
         # Only for nodes that make backups. Set the limit to twice your backup interval.
         expr: likewise_backup_age_seconds > 2 * 86400
@@ -233,6 +276,7 @@ groups:
           severity: warning
         annotations:
           summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
+          description: "Likes since that backup are only on the disks of the nodes. Make a backup now. Then find out why your job does not make them."
           runbook_url: docs/operations.md#likewisebackupold
 
   # The number and share of failed or late taps and reads, by node. A 4xx answer is no failure, because the client

@@ -20,6 +20,7 @@ tests:
               slo: 'taps'
             exp_annotations:
               summary: 'us-1 fails or is late with 2% of its taps'
+              description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
               runbook_url: docs/operations.md#likewiseerrorbudgetfast
   - name: taps that fail count like late ones, however fast
     interval: 1m
@@ -42,6 +43,7 @@ tests:
               slo: 'taps'
             exp_annotations:
               summary: 'us-1 fails or is late with 2% of its taps'
+              description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
               runbook_url: docs/operations.md#likewiseerrorbudgetfast
   - name: what clients do wrong burns nothing
     interval: 1m
@@ -76,6 +78,7 @@ tests:
               slo: 'taps'
             exp_annotations:
               summary: 'us-1 fails or is late with 33.33% of its taps'
+              description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
               runbook_url: docs/operations.md#likewiseerrorbudgetfast
       - eval_time: 70m
         alertname: LikewiseErrorBudgetFast
@@ -96,6 +99,7 @@ tests:
               slo: 'reads'
             exp_annotations:
               summary: 'us-1 fails or is late with 0.2% of its reads'
+              description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
               runbook_url: docs/operations.md#likewiseerrorbudgetfast
   - name: a slow leak is told after a while, and not as a fast one
     interval: 1m
@@ -114,6 +118,7 @@ tests:
               slo: 'taps'
             exp_annotations:
               summary: 'us-1 fails or is late with 0.8% of its taps'
+              description: "Every like that was answered is kept. This is not urgent. Find the reason before the next peak."
               runbook_url: docs/operations.md#likewiseerrorbudgetslow
       - eval_time: 390m
         alertname: LikewiseErrorBudgetFast
@@ -150,4 +155,5 @@ tests:
               slo: 'taps'
             exp_annotations:
               summary: 'us-1 fails or is late with 100% of its taps'
+              description: "Every like that was answered is kept. Check the disk and the processors of the node. Send clients elsewhere meanwhile."
               runbook_url: docs/operations.md#likewiseerrorbudgetfast

@@ -18,7 +18,8 @@ tests:
               instance: 'us-1'
               severity: 'critical'
             exp_annotations:
-              summary: 'us-1 has 2 posts whose counts do not match their likes'
+              summary: 'us-1 has counts that do not match their likes (posts: 2)'
+              description: "These counts are wrong, because a disk or the code is faulty. Keep the output of an audit. Then repair the counts."
               runbook_url: docs/operations.md#likewisecountdrift
       - eval_time: 14m
         alertname: LikewiseCountDrift
@@ -38,6 +39,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 and a peer have different likes although they have applied the same records'
+              description: "One of the two has lost or changed likes. The nodes restore lost likes from each other. Audit both nodes, and check the disk of the one with findings."
               runbook_url: docs/operations.md#likewisedigestmismatch
       - eval_time: 25m
         alertname: LikewiseDigestMismatch
@@ -63,4 +65,5 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not audited all its data for 2h 16m 40s'
+              description: "No damage is known, but damage would stay unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
               runbook_url: docs/operations.md#likewiseauditoverdue

@@ -22,6 +22,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has not been up to date with eu for 3m 10s'
+              description: "Its counts lack the newest likes of that region until they arrive. Look whether a link is down, or the node is overloaded."
               runbook_url: docs/operations.md#likewiseviewstale
       - eval_time: 12m
         alertname: LikewiseViewStale
@@ -44,6 +45,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has no link to eu/eu-1'
+              description: "Both sides keep their likes, and exchange them later or through other nodes. Start the peer, or repair the network between the two."
               runbook_url: docs/operations.md#likewiselinkdown
       - eval_time: 9m
         alertname: LikewiseLinkDown
@@ -66,6 +68,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'the clocks of us-1 and eu/eu-1 differ by 0.3 s'
+              description: "Counts stay exact, but an earlier tap of a user may win over a later one. Correct the clock that differs from all others."
               runbook_url: docs/operations.md#likewiseclockoffset
   - name: a log that is full is told only while somebody lacks what is in it
     interval: 1m
@@ -93,4 +96,5 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'the logs of us-1 are near their size limit, and a peer still needs them'
+              description: "The peer will fetch a snapshot, which is slower and as exact. Start the peer that lacks records, or repair its link."
               runbook_url: docs/operations.md#likewiselognearlimit

@@ -19,6 +19,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'us-1 takes no taps'
+              description: "Every like that was answered is kept. New taps go to a sibling, or are refused. Remove the reason that the node gives. It then continues by itself."
               runbook_url: docs/operations.md#likewisenotwritable
       - eval_time: 8m
         alertname: LikewiseNotWritable
@@ -43,6 +44,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 sheds 3 a second: taps'
+              description: "Clients are told to try again. Check the disk and the processors of the node. Send clients elsewhere if it is the load."
               runbook_url: docs/operations.md#likewiseshedding
   - name: a disk with a tenth left is told
     interval: 1m
@@ -62,6 +64,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'the disk of us-1 has 99B left'
+              description: "A node with a full disk refuses taps, and keeps all that it has. Free some space, or make the disk larger. Do not touch the files in db."
               runbook_url: docs/operations.md#likewisedisknearfull
   - name: one shard that takes most is told, and chance on an idle node is not
     interval: 1m
@@ -94,4 +97,5 @@ tests:
               shard: '3'
             exp_annotations:
               summary: 'shard 3 of us-1 takes more than three times as many taps as the others'
+              description: "No like is affected. Look for a hot post. Do nothing as long as taps are answered quickly."
               runbook_url: docs/operations.md#likewiseshardimbalance

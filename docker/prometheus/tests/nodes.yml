@@ -27,14 +27,16 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 cannot be scraped: the node is dead, or cannot be reached'
+              summary: 'us-1 cannot be reached'
+              description: "Its likes are on its disk, and the other nodes of its region have all that they confirmed. Start the node again with the same data directory, or repair its network."
               runbook_url: docs/operations.md#likewisenodedown
           - exp_labels:
               job: 'likewise'
               instance: 'eu-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'eu-1 cannot be scraped: the node is dead, or cannot be reached'
+              summary: 'eu-1 cannot be reached'
+              description: "Its likes are on its disk, and the other nodes of its region have all that they confirmed. Start the node again with the same data directory, or repair its network."
               runbook_url: docs/operations.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown
@@ -43,6 +45,7 @@ tests:
               severity: 'critical'
             exp_annotations:
               summary: 'Prometheus sees no node at all'
+              description: "Every like that was answered is on a disk. Undo the last change that all nodes share. Then start the nodes, in any order."
               runbook_url: docs/operations.md#likewiseallnodesdown
   - name: one of two dies, beside targets of the same job that are none of ours
     interval: 15s
@@ -66,7 +69,8 @@ tests:
               instance: 'us-1'
               severity: 'warning'
             exp_annotations:
-              summary: 'us-1 cannot be scraped: the node is dead, or cannot be reached'
+              summary: 'us-1 cannot be reached'
+              description: "Its likes are on its disk, and the other nodes of its region have all that they confirmed. Start the node again with the same data directory, or repair its network."
               runbook_url: docs/operations.md#likewisenodedown
       - eval_time: 4m30s
         alertname: LikewiseAllNodesDown

@@ -23,7 +23,8 @@ tests:
               region: 'us'
               severity: 'critical'
             exp_annotations:
-              summary: 'no node of region us can be scraped'
+              summary: 'no node of region us can be reached'
+              description: "The newest likes of that region may be only on its own disks. Keep these disks. Send its clients to another region. Then start its nodes again, or repair its network."
               runbook_url: docs/operations.md#likewiseregiondown
       - eval_time: 16m
         alertname: LikewiseRegionDown
@@ -49,6 +50,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 has a sibling that is away or not in sync'
+              description: "New likes have fewer copies than you planned. Start the sibling. If it runs, check its disk and its processors."
               runbook_url: docs/operations.md#likewisesiblingmissing
       - eval_time: 12m
         alertname: LikewiseSiblingMissing
@@ -98,6 +100,7 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 answers 25% of its taps before a sibling has them'
+              description: "If this disk is lost now, its newest likes may be lost. Do not stop this node. Bring a sibling back."
               runbook_url: docs/operations.md#likewisetapsononedisk
   - name: a sibling that restarts within two minutes is no alert
     interval: 1m
@@ -143,4 +146,5 @@ tests:
               severity: 'warning'
             exp_annotations:
               summary: 'us-1 gets no answer to 25% of its forwards'
+              description: "Another node takes these requests, so users only wait longer. Find the slow sibling of this node, and repair it or stop it."
               runbook_url: docs/operations.md#likewiseforwardsfail

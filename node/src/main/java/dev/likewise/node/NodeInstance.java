@@ -8,6 +8,7 @@ import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
@@ -22,6 +23,7 @@ import dev.likewise.node.disk.StoreBackups;
 import dev.likewise.node.disk.TapRecovery;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.health.HealthWatch;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.Neighbours;
@@ -77,6 +79,9 @@ final class NodeInstance implements AutoCloseable {
     /** How long a start blocks while the node catches up with its siblings. The node becomes ready later then. */
     private static final long ARRIVAL_MILLIS = 5_000;
 
+    /** How often a node that began alone looks whether it has caught up with its cluster. */
+    private static final long BEHIND_LOOK_MILLIS = 50;
+
     private static final Optional<String> LEAVING = Optional.of("the node stops");
 
     private final NodeConfig config;
@@ -92,10 +97,13 @@ final class NodeInstance implements AutoCloseable {
     private final StoreBackups backups;
     private final DataWatch watch;
     private final Warnings warnings;
+    private final HealthWatch health;
+    private final LoneFounder founder;
     private final NodeMetrics metrics;
     private final HttpBackend backend;
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile boolean joining;
+    private volatile boolean behind;
     private volatile boolean arriving = true;
     private volatile boolean seeksFormerLives;
     private volatile boolean serving = true;
@@ -132,6 +140,7 @@ final class NodeInstance implements AutoCloseable {
             joining = true;
             engine.joinFirst(whyJoining(beginning), this::joined);
         }
+        founder = new LoneFounder(self, engine.members(), !joining, engine::views);
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox());
         siblings = new SiblingLinks(
@@ -166,6 +175,16 @@ final class NodeInstance implements AutoCloseable {
         HttpCounters counters = new HttpCounters();
         metrics = new NodeMetrics(sources(view, counters));
         engine.observe(metrics.steps());
+        health = new HealthWatch(
+                config,
+                new HealthWatch.Sources(
+                        view,
+                        () -> facts(view),
+                        metrics::readings,
+                        links::healthOfPeers,
+                        clock::ticks,
+                        Clock.systemUTC()));
+        links.tellHealth(health::note);
         backend = new HttpBackend(
                 engine,
                 engine.reads(),
@@ -196,8 +215,22 @@ final class NodeInstance implements AutoCloseable {
                 warnings::certificates,
                 () -> warnings.fileTroubles().size(),
                 backups::newest,
+                () -> backups.failure().isPresent(),
                 () -> clock.now().wallMicros(),
                 Clock.systemUTC());
+    }
+
+    private HealthWatch.Facts facts(NodeView view) {
+        return new HealthWatch.Facts(
+                view.self(),
+                view.members(),
+                view.peers(),
+                view.region(),
+                view.notReady(),
+                warnings.certificates(),
+                warnings.fileTroubles(),
+                servers().flatMap(NodeHttp::limitsHint),
+                backups.failure());
     }
 
     /** The limit for all members' logs. The own log is kept for peers and for consumers of events. */
@@ -283,6 +316,7 @@ final class NodeInstance implements AutoCloseable {
         auditor.start();
         watch.start();
         warnings.start();
+        health.start(Addresses.advertised(adminAddress()));
         if (!joins) {
             tapRecovery.start();
         }
@@ -310,6 +344,27 @@ final class NodeInstance implements AutoCloseable {
         joining = false;
         LOG.info("joined: this node has what its cluster had");
         tapRecovery.start();
+    }
+
+    /** Runs on the links' event loop, before the shard hears of the peer. */
+    private void foundItsCluster(ReplicaId peer) {
+        behind = true;
+        engine.behindItsCluster(true);
+        LOG.warn(
+                "{} has a living cluster, but this node began a new one. It serves nothing until it has the data."
+                        + " Remove --found from its command, and give it a --peer",
+                peer);
+        links.onLoopAfter(BEHIND_LOOK_MILLIS, this::serveIfCaughtUp);
+    }
+
+    private void serveIfCaughtUp() {
+        if (founder.hasCaughtUp()) {
+            engine.behindItsCluster(false);
+            behind = false;
+            LOG.info("joined: this node has what its cluster had");
+        } else {
+            links.onLoopAfter(BEHIND_LOOK_MILLIS, this::serveIfCaughtUp);
+        }
     }
 
     private void arrived() {
@@ -454,6 +509,7 @@ final class NodeInstance implements AutoCloseable {
         serving = false;
         watch.close();
         warnings.close();
+        health.close();
         tapRecovery.close();
         backups.close();
         auditor.close();
@@ -473,11 +529,15 @@ final class NodeInstance implements AutoCloseable {
 
         @Override
         public void deliver(int shard, Input input) {
+            if (input instanceof Input.PeerUp up && founder.met(shard, up.view().applied())) {
+                foundItsCluster(up.peer());
+            }
             engine.deliver(shard, input);
         }
 
         @Override
         public void membersChanged(MemberTable members) {
+            founder.membersChanged(members);
             engine.membersChanged(members);
         }
 
@@ -539,8 +599,13 @@ final class NodeInstance implements AutoCloseable {
         }
 
         @Override
+        public Health health() {
+            return health.health();
+        }
+
+        @Override
         public boolean isJoining() {
-            return joining || (arriving && engine.members().hasSiblingOf(engine.self()));
+            return joining || behind || (arriving && engine.members().hasSiblingOf(engine.self()));
         }
 
         @Override

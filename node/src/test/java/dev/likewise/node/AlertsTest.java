@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.node.health.Alert;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -46,31 +49,32 @@ class AlertsTest {
     }
 
     @Test
-    void allAlertsOfTheContractAreThere() throws IOException {
-        assertThat(alerts().stream().map(alert -> alert.get("alert").asText()))
-                .containsExactlyInAnyOrder(
-                        "LikewiseNodeDown",
-                        "LikewiseAllNodesDown",
-                        "LikewiseRegionDown",
-                        "LikewiseSiblingMissing",
-                        "LikewiseTapsOnOneDisk",
-                        "LikewiseForwardsFail",
-                        "LikewiseCountDrift",
-                        "LikewiseViewStale",
-                        "LikewiseShardImbalance",
-                        "LikewiseErrorBudgetFast",
-                        "LikewiseErrorBudgetSlow",
-                        "LikewiseLinkDown",
-                        "LikewiseNotWritable",
-                        "LikewiseClockOffset",
-                        "LikewiseShedding",
-                        "LikewiseLogNearLimit",
-                        "LikewiseDiskNearFull",
-                        "LikewiseAuditOverdue",
-                        "LikewiseDigestMismatch",
-                        "LikewiseCertificateEnds",
-                        "LikewiseFilesUnusable",
-                        "LikewiseBackupOld");
+    void alertsHaveTheWordsOfThePageAndOfStatus() throws IOException {
+        assertThat(alerts().stream()
+                        .map(alert -> List.of(
+                                alert.get("alert").asText(),
+                                alert.at("/labels/severity").asText(),
+                                alert.at("/annotations/summary").asText().replaceAll("\\{\\{.*?}}", "{}"),
+                                alert.at("/annotations/description").asText())))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Alert.values())
+                        .map(alert -> List.of(
+                                alert.title(),
+                                alert.level().name().toLowerCase(Locale.ROOT),
+                                alert.summary(),
+                                alert.description()))
+                        .toList());
+    }
+
+    /** A check that reads a misspelt metric would say for ever that everything is right. */
+    @Test
+    void theNodeChecksNothingThatItDoesNotShow() throws Exception {
+        String checks = Files.readString(ROOT.resolve("node/src/main/java/dev/likewise/node/health/OwnChecks.java"));
+        List<String> read = Pattern.compile("likewise_\\w+")
+                .matcher(checks)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(read).isNotEmpty().isSubsetOf(ExposedMetrics.in(dir).names());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Trees;
 import java.io.IOException;
@@ -29,6 +30,7 @@ class FoundersTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int LIKES = 200;
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+    private static final LinkFault SLOW = new LinkFault(LinkFault.Direction.BOTH, false, 400, 0, 0, 0, 0);
 
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -64,6 +66,38 @@ class FoundersTest {
                         await().atMost(LIMIT).until(() -> read(eu), answer -> answer.statusCode() == 200);
                 assertThat(first.body()).contains("\"count\":" + LIKES + ",");
                 assertThat(count(eu, "p")).isEqualTo(LIKES);
+            }
+        }
+    }
+
+    /** The first node of a cluster often has no peers in its command, because the others dial it. */
+    @Test
+    void aFounderWithoutPeersServesNoEmptyCountOnceItsClusterHasFoundIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            NodeConfig same = cluster.config("us")
+                    .with("found", "true")
+                    .with("gossip", freeAddresses(1).get(0));
+            Node first = cluster.start(same);
+            Node eu = cluster.found("eu");
+            TestCluster.await(IntStream.range(0, LIKES)
+                    .mapToObj(i -> tap(i % 2 == 0 ? first : eu, "p", "u" + i, true))
+                    .toList());
+            cluster.awaitConverged();
+            cluster.stop("us");
+            Trees.remove(dir.resolve("us"));
+            // The delay keeps the data away for a while after the link is up.
+            eu.faults().orElseThrow().putLinkFault("us/us-1", SLOW);
+
+            try (Node us = Node.start(same)) {
+                await().atMost(LIMIT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> us.view().peers().stream().anyMatch(PeerStatus::isUp));
+                HttpResponse<String> served = await().atMost(LIMIT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> read(us), answer -> answer.statusCode() != 503);
+
+                assertThat(served.body()).contains("\"count\":" + LIKES + ",");
+                assertThat(us.view().notReady()).isEmpty();
             }
         }
     }

@@ -47,6 +47,9 @@ class WarningsTest {
                     .asString()
                     .startsWith("gossip-tls-cert-file: the certificate in " + dir.resolve("us.pem")
                             + " ends in 0 days, at ");
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(us.view().health().headline())
+                            .isEqualTo("the certificate of us/us-1 in gossip-tls-cert-file expires in 23 h"));
             await().atMost(LIMIT).until(() -> log.holds("us.pem ends in 0 days"));
         }
     }

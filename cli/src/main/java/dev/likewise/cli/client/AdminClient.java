@@ -2,6 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
@@ -61,6 +62,18 @@ public final class AdminClient implements AutoCloseable {
 
     public Answer<NodeStatus> status() {
         return caller.send(get("v1", "admin", "status"), NodeStatus.class);
+    }
+
+    /** The health of the whole cluster; empty from a version that does not judge it. */
+    public Optional<Answer<Health>> health() {
+        try {
+            return Optional.of(caller.send(get("v1", "admin", "health"), Health.class));
+        } catch (Refused e) {
+            if (e.status() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** The node's links. */

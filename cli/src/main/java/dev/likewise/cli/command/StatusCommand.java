@@ -11,12 +11,15 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.Health;
+import dev.likewise.node.api.Health.NodeHealth;
+import dev.likewise.node.api.Health.Step;
+import dev.likewise.node.api.Health.Trouble;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.json.JsonText;
 import dev.likewise.replication.region.Region.SiblingStatus;
-import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +38,8 @@ import picocli.CommandLine.Command;
 /** {@code likewise status}. */
 @Command(
         name = "status",
-        description = "Shows a node and its region on one screen: readiness, which nodes serve and are in sync, whether"
+        description = "Says what is wrong in the whole cluster, whether data is in danger, and what to type. Then shows"
+                + " the node and its region: readiness, which nodes serve and are in sync, whether"
                 + " taps are on two disks, age of counts, links and audit results. With several --admin it shows one"
                 + " line per node and one per region. Exit code 0 if all given nodes are ready, else 1; 3 if none is"
                 + " reached.",
@@ -50,8 +54,6 @@ import picocli.CommandLine.Command;
         })
 public final class StatusCommand extends ClientCommand {
     private static final double MILLIS = 1000;
-    /** Peers report once a second, so older counts wait for a member. */
-    private static final int FRESH_SECONDS = 5;
 
     private static final String COMMIT = "likewise_commit_duration_seconds";
     private static final String SYNC = "likewise_sync_duration_seconds";
@@ -68,11 +70,13 @@ public final class StatusCommand extends ClientCommand {
     /**
      * The answers of one node.
      *
+     * @param health empty from a version that does not judge it
      * @param away members that the node waits for without a link to them
      * @param metrics empty if the node has none, or the output does not show them
      */
     private record Seen(
             Answer<NodeStatus> answer,
+            Optional<Answer<Health>> health,
             Answer<List<PeerStatus>> links,
             List<MemberStatus> away,
             Optional<Metrics> metrics) {
@@ -83,7 +87,7 @@ public final class StatusCommand extends ClientCommand {
                     .filter(member ->
                             MembersCommand.isAway(member, status.value().replica(), links.value()))
                     .toList();
-            return new Seen(status, links, away, withMetrics ? node.metrics() : Optional.empty());
+            return new Seen(status, node.health(), links, away, withMetrics ? node.metrics() : Optional.empty());
         }
 
         NodeStatus status() {
@@ -92,21 +96,6 @@ public final class StatusCommand extends ClientCommand {
 
         List<PeerStatus> peers() {
             return links.value();
-        }
-
-        /**
-         * The members that hold back the counts. News of other members arrives through a third node. A region is not
-         * behind while its other nodes deliver, but the time of the counts stands still.
-         */
-        List<String> waitedFor() {
-            Instant now = status().startedAt().plusMillis(status().uptimeMillis());
-            boolean standStill = status().asOf().plusSeconds(FRESH_SECONDS).isBefore(now);
-            return away.stream()
-                    .filter(member -> status().behind().contains(member.region())
-                            || status().replica().startsWith(member.region() + "/")
-                            || (standStill && isLinked(member.region(), peers())))
-                    .map(MemberStatus::replica)
-                    .toList();
         }
 
         /** A node of an older version does not report its siblings. */
@@ -142,6 +131,7 @@ public final class StatusCommand extends ClientCommand {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("url", answer.url());
             json.put("status", answer.body());
+            json.put("health", health.map(Answer::body).orElse(null));
             json.put("peers", links.body().list("peers"));
             json.put("metrics", metrics.map(StatusCommand::json).orElse(null));
             return json;
@@ -163,7 +153,7 @@ public final class StatusCommand extends ClientCommand {
         Table table = new Table("NODE", "STATE", "COUNTS AS OF", "LINKS", "DRIFT");
         List<Map<String, Object>> json = new ArrayList<>();
         List<Unreachable> unreachable = new ArrayList<>();
-        Map<String, URI> waitedFor = new LinkedHashMap<>();
+        List<Health> healths = new ArrayList<>();
         Set<String> reached = new HashSet<>();
         Map<String, Seen> regions = new LinkedHashMap<>();
         boolean ready = true;
@@ -186,7 +176,7 @@ public final class StatusCommand extends ClientCommand {
                     regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
                 }
                 reached.add(status.replica());
-                seen.waitedFor().forEach(member -> waitedFor.putIfAbsent(member, node.url()));
+                seen.health().ifPresent(health -> healths.add(health.value()));
             } catch (Unreachable e) {
                 unreachable.add(e);
                 table.row(node.url(), "not reached: " + e.reason(), "?", "?", "?");
@@ -199,14 +189,12 @@ public final class StatusCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(Map.of("nodes", json));
         } else {
+            printEachSide(healths, reached, output);
             output.table(table);
             regions.values()
                     .forEach(seen -> output.line(Text.printable(
                             "region " + region(seen) + " (says " + seen.status().node() + ")")));
         }
-        // A node that answers here is not lost; only its link to another node is.
-        waitedFor.keySet().removeAll(reached);
-        waitedFor.forEach((member, admin) -> warn(member, admin, output));
         return ready && unreachable.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 
@@ -216,27 +204,61 @@ public final class StatusCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(seen.json());
         } else {
+            seen.health().ifPresent(health -> print(health.value(), Set.of(), output));
             output.line(Text.printable(status.replica() + " of cluster " + status.cluster() + ", " + status.version()));
             output.verdict(
                     status.ready(), status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()));
             output.table(screen(seen));
         }
-        seen.waitedFor().forEach(member -> warn(member, node.url(), output));
         return status.ready() ? ExitCode.OK : ExitCode.NO;
     }
 
-    private void warn(String member, URI admin, Output output) {
-        output.warning(
-                "counts wait for " + member + ", which is away, so likes may be missing: if it is only down or cut"
-                        + " off, bring it back; "
-                        + retireHint(member, Optional.of(admin)));
+    /**
+     * Prints the words of a node. A command stands alone on its line, so that it can be copied.
+     *
+     * @param reached the replicas that have answered this command. They are not lost, so no step retires them
+     */
+    private static void print(Health health, Set<String> reached, Output output) {
+        output.verdict(health.level() == Health.Level.RIGHT, Text.printable(health.headline()));
+        output.line(Text.printable(health.data() + " ("
+                + Text.count(health.nodes().size(), "node") + ", seen from " + health.seenBy() + ")"));
+        for (Trouble trouble : health.troubles()) {
+            output.line("");
+            output.verdict(false, Text.printable(trouble.level() + "  " + trouble.summary()));
+            List<String> lines = new ArrayList<>(List.of(trouble.detail(), trouble.data(), trouble.advice()));
+            for (Step step : trouble.steps()) {
+                if (reached.stream().noneMatch(step.command()::contains)) {
+                    lines.addAll(List.of(step.what(), "    " + step.command()));
+                }
+            }
+            health.nodes().stream()
+                    .filter(node -> node.node().equals(health.seenBy()))
+                    .findFirst()
+                    .ifPresent(
+                            node -> lines.add("Runbook: " + node.admin() + "/console/runbooks#" + trouble.runbook()));
+            lines.stream().filter(line -> !line.isEmpty()).forEach(line -> output.line(Text.printable("  " + line)));
+        }
+        output.line("");
+    }
+
+    /** One node speaks for all that it hears. So a second one speaks only if the cluster is cut. */
+    private static void printEachSide(List<Health> healths, Set<String> reached, Output output) {
+        Set<String> heard = new HashSet<>();
+        for (Health health : healths) {
+            if (!heard.contains(health.seenBy())) {
+                print(health, reached, output);
+                health.nodes().stream().filter(NodeHealth::heard).forEach(node -> heard.add(node.node()));
+            }
+        }
     }
 
     /** One node: a line for each subject. */
     private static Table screen(Seen seen) {
         NodeStatus status = seen.status();
         Table table = new Table("", "");
-        status.warnings().forEach(warning -> table.row("warning", warning));
+        if (seen.health().isEmpty()) {
+            status.warnings().forEach(warning -> table.row("warning", warning));
+        }
         table.row("up", Text.span(status.uptimeMillis()) + ", since " + JsonText.time(status.startedAt()));
         if (seen.knowsSiblings()) {
             addRegion(table, seen);

@@ -36,6 +36,14 @@ public class StatusCommandTest {
               {"replica":"eu/eu-1/0b","region":"eu","node":"eu-1","gossip":["h1:9080"],"http":[],"retired":false},
               {"replica":"us/us-1/0c","region":"us","node":"us-1","gossip":["h2:9080"],"http":[],"retired":false}]}
             """;
+    private static final String HEALTH = """
+            {"seen_by":"us/us-1","level":"critical","headline":"ap is gone","danger":"at_risk","data":"Data is at risk.",
+             "troubles":[{"alert":"LikewiseRegionDown","level":"critical","nodes":["ap/ap-1"],"summary":"what is \\u001b wrong",
+               "detail":"","danger":"at_risk","data":"what it means","advice":"what to do","runbook":"likewiseregiondown",
+               "steps":[{"what":"If it is lost:","command":"likewise retire ap/ap-1/0d"}]}],
+             "nodes":[{"node":"us/us-1","replica":"us/us-1/0c","level":"right","state":"","heard":true,"admin":"http://h2:7080"}],
+             "start":{"what":"","command":""}}
+            """;
     private static final String METRICS = """
             # TYPE likewise_commit_duration_seconds summary
             likewise_commit_duration_seconds_count 4
@@ -50,6 +58,7 @@ public class StatusCommandTest {
 
     private final FakeNode us = new FakeNode("us");
     private volatile Reply status = Reply.json(STATUS.formatted("true", "", 0));
+    private volatile Reply health = Reply.problem(404, "no such path");
     private volatile String members = MEMBERS;
     private volatile Reply metrics = Reply.problem(404, "no such path");
     private volatile Reply top = Reply.json(
@@ -70,6 +79,7 @@ public class StatusCommandTest {
     private Reply answer(Request request) {
         return switch (request.path()) {
             case "/v1/admin/status" -> status;
+            case "/v1/admin/health" -> health;
             case "/v1/admin/peers" -> Reply.json(PEERS);
             case "/v1/admin/members" -> Reply.json(members);
             case "/v1/admin/top" -> top;
@@ -151,58 +161,48 @@ public class StatusCommandTest {
     }
 
     @Test
-    void aNodeWithoutALinkIsNotWaitedForWhileTheCountsAreFresh() {
-        members = MEMBERS.replace("ap-1", "eu-2").replace("\"ap", "\"eu");
-        assertThat(run("status").err()).isEmpty();
+    void theWordsOfTheNodeComeFirstAndACommandHasItsOwnLine() {
+        health = Reply.json(HEALTH);
+
+        assertThat(run("status").lines())
+                .startsWith(
+                        "ap is gone",
+                        "Data is at risk. (1 node, seen from us/us-1)",
+                        "",
+                        "CRITICAL  what is \uFFFD wrong",
+                        "  what it means",
+                        "  what to do",
+                        "  If it is lost:",
+                        "      likewise retire ap/ap-1/0d",
+                        "  Runbook: http://h2:7080/console/runbooks#likewiseregiondown",
+                        "",
+                        "us/us-1/0c of cluster c, 0.1");
+        assertThat(run("status", "--json").json().object("health").text("level"))
+                .isEqualTo("critical");
     }
 
     @Test
-    void whoIsWaitedForIsNamedOnceWithTheWholeCommandThatEndsIt() {
-        String hint = "likewise: counts wait for ap/ap-1/0d, which is away, so likes may be missing: if it is only"
-                + " down or cut off, bring it back; if that disk is gone for good, as after a node was replaced, say so with 'likewise retire ap/ap-1/0d --admin "
-                + us.url() + "'\n";
-
-        assertThat(run("status").err()).isEqualTo(hint);
-        assertThat(CommandRun.of("status", "--admin", us.url(), "--admin", us.url())
-                        .err())
-                .isEqualTo(hint);
-    }
-
-    @Test
-    void deadNodeIsWaitedForAlthoughItsRegionIsNotBehind() {
-        status = Reply.json(STATUS.formatted("true", "", 0).replace("20:03:11", "20:03:01"));
-        us.answering(request -> request.path().equals("/v1/admin/members")
-                ? Reply.json(MEMBERS.replace("ap-1", "eu-2").replace("\"ap", "\"eu"))
-                : answer(request));
-
-        assertThat(run("status").err()).contains("counts wait for eu/eu-2/0d");
-    }
-
-    @Test
-    void nobodyIsWaitedForWhoIsHeardOfByAThird() {
-        status = Reply.json(STATUS.formatted("true", "", 0).replace("\"behind\":[\"ap\"]", "\"behind\":[]"));
-
-        CommandRun run = run("status");
-
-        assertThat(run.lines()).contains("members     2 active, 1 away, 1 retired");
-        assertThat(run.err()).isEmpty();
-    }
-
-    @Test
-    void whoAnswersItselfIsNotToBeRetired() {
+    void eachSideOfACutSpeaksOnceAndWhoAnswersItselfIsNotToBeRetired() {
+        health = Reply.json(HEALTH);
         try (FakeNode ap = new FakeNode("ap")) {
-            ap.answering(request -> request.path().equals("/v1/admin/status")
-                    ? Reply.json(STATUS.formatted("true", "", 0).replace("us/us-1/0c", "ap/ap-1/0d"))
-                    : answer(request));
+            ap.answering(request -> switch (request.path()) {
+                case "/v1/admin/status" ->
+                    Reply.json(STATUS.formatted("true", "", 0).replace("us/us-1/0c", "ap/ap-1/0d"));
+                case "/v1/admin/health" ->
+                    Reply.json(HEALTH.replace("us/us-1", "ap/ap-1").replace("ap is", "us is"));
+                default -> answer(request);
+            });
 
-            assertThat(CommandRun.of("status", "--admin", us.url(), "--admin", ap.url())
-                            .err())
-                    .isEmpty();
+            assertThat(CommandRun.of("status", "--admin", us.url(), "--admin", us.url(), "--admin", ap.url())
+                            .out())
+                    .containsOnlyOnce("ap is gone")
+                    .containsOnlyOnce("us is gone")
+                    .doesNotContain("retire");
         }
     }
 
     @Test
-    void whatTheNodeWarnsOfComesFirst() {
+    void aVersionWithoutHealthStillShowsItsWarnings() {
         status = Reply.json(status("a certificate ends", "a proxy is limited"));
 
         assertThat(run("status").lines())
@@ -251,7 +251,7 @@ public class StatusCommandTest {
 
         JsonObject json = run("status", "--json").json();
 
-        assertThat(json.members().keySet()).containsExactly("url", "status", "peers", "metrics");
+        assertThat(json.members().keySet()).containsExactly("url", "status", "health", "peers", "metrics");
         assertThat(json.object("status").text("replica")).isEqualTo("us/us-1/0c");
         assertThat(json.list("peers")).hasSize(2);
         assertThat(json.object("metrics").decimal("sync_seconds")).isEqualTo(0.0025);

@@ -90,8 +90,8 @@ class ConsoleNodesPageTest {
     void theOperatorSeesTheRegionOnThePageAndInTheTerminal() {
         browser.open(URI.create(first("admin") + "/"));
 
-        browser.awaitTrue(SENTENCE + ".startsWith('us/us-1 takes taps on two disks')");
-        browser.awaitText(".regions tbody", "us us-1 this node\nus-2 serving, in sync\neu eu-1 linked\neu-2 linked");
+        browser.awaitTrue("document.querySelector('.facts')?.textContent.includes('A new tap is ontwo disks')");
+        browser.awaitTrue("document.querySelector('.regions').textContent.match(/takes taps/g)?.length === 4");
         // On a busy machine a sibling may miss acks-timeout now and then.
         await().atMost(PATIENCE).untilAsserted(() -> {
             assertThat(CommandRun.withNodes("status", "--admin", first("admin")).out())

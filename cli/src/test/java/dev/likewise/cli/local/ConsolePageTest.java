@@ -342,7 +342,7 @@ class ConsolePageTest {
     void theAdminPortHasTheOperatorsPage() {
         browser.open(URI.create(nodes.get(0).text("admin") + "/"));
 
-        browser.awaitTrue(SENTENCE + ".startsWith('us/us-1 takes taps \u00b7 2 of 2\u00a0links up')");
+        browser.awaitTrue("/^3.nodes, seen from us.us-1 at/.test(document.querySelector('.source')?.textContent)");
         assertThat(browser.all("[data-scenario], .heart, .faults")).isEmpty();
         browser.click("#tab-members");
         browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length === 3");
@@ -355,7 +355,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void theOperatorSeesWhatIsHotWhoLacksWhatAndHowTheDiskDoes() {
+    void theOperatorSeesWhatIsHotAndWhoLacksWhat() {
         open("#post=hot");
         browser.click(".card .heart");
         browser.awaitTrue(COUNTS + " === '1 1 1'");
@@ -367,14 +367,6 @@ class ConsolePageTest {
         browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) table:nth-of-type(2) tbody tr').length === 4");
         assertThat(browser.find(".tab:not([hidden])").getText())
                 .contains("us/us-1 ap/ap-1 0 ", "of 3.2 GB (above that, records are trimmed", "0 of 16 shards");
-
-        browser.click("#tab-health");
-        browser.awaitTrue(
-                "[...document.querySelectorAll('.checks .sign')].filter(sign => sign.textContent === '=').length"
-                        + " >= document.querySelectorAll('.checks tbody tr').length - 2");
-        assertThat(browser.find(".checks").getText())
-                .contains(
-                        "nothing turned away in the last minute", "GB free", "0 since the start, 0 in the last minute");
     }
 
     @ParameterizedTest
@@ -383,7 +375,7 @@ class ConsolePageTest {
         size(width, 844);
         colours(scheme);
         try {
-            for (String tab : List.of("replication", "members", "health")) {
+            for (String tab : List.of("replication", "members")) {
                 browser.driver().get("about:blank");
                 browser.open(URI.create(nodes.get(0).text("admin") + "/#tab=" + tab));
                 browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length > 2");
@@ -410,17 +402,16 @@ class ConsolePageTest {
         try {
             assertThat(CommandRun.of("link", "us", "--cut", "--admin", admin).exitCode())
                     .isZero();
-            browser.open(URI.create(admin + "/#tab=health"));
-            browser.awaitTrue("/^LikewiseLinkDown.*Start the peer, or repair the network/s"
-                    + ".test(document.querySelector('.checks tbody').textContent)");
+            browser.open(URI.create(admin + "/"));
+            browser.awaitTrue("/ap.ap-1 has no link to us.us-1.*likewise peers --admin " + admin.replace('/', '.')
+                    + "/s.test(document.querySelector('.troubles')?.textContent)");
             browser.click("#tab-replication");
             browser.awaitTrue("document.querySelector('.tab:not([hidden]) tbody tr').textContent.includes('down')");
             browser.click("#tab-members");
             browser.awaitTrue(
                     "/us\\/us-1\\/\\S+.*away/.test(document.querySelector('.tab:not([hidden])').textContent)");
 
-            browser.click("#tab-health");
-            browser.open(URI.create((String) browser.script("return document.querySelector('.checks tbody a').href")));
+            browser.open(URI.create((String) browser.script("return document.querySelector('[href$=linkdown]').href")));
             browser.awaitTrue("document.querySelector(':target')?.textContent === 'LikewiseLinkDown'");
             assertThat(holds("document.querySelector('article').innerText.match(/\\*\\*|\\]\\(/)"))
                     .as("Markdown that the page does not know")

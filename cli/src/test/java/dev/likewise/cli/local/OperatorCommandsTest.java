@@ -10,6 +10,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,9 +27,12 @@ class OperatorCommandsTest {
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
 
-            CommandRun status = CommandRun.of("status", "--admin", us.admin());
+            CommandRun status = await().atMost(Duration.ofSeconds(60))
+                    .until(
+                            () -> CommandRun.of("status", "--admin", us.admin()),
+                            run -> run.out().startsWith("Everything is right\nNo data is in danger."));
             assertThat(status.exitCode()).as(status.toString()).isEqualTo(ExitCode.OK);
-            assertThat(status.lines().get(0)).startsWith(replica + " of cluster dev, ");
+            assertThat(status.lines().get(3)).startsWith(replica + " of cluster dev, ");
             assertThat(status.lines()).contains("ready").contains("members     2 active, 0 retired");
             assertThat(status.out()).containsPattern("link +eu/eu-1/\\S+ up, ");
 

@@ -30,6 +30,9 @@ public interface NodeView {
     /** Problems that an operator must solve although the node is ready. Each sentence says what to do. */
     List<String> warnings();
 
+    /** What is wrong in the whole cluster, and what to do. */
+    Health health();
+
     /**
      * Whether the node is new and still fetches the cluster's data, or has started and lacks what its siblings have.
      */

@@ -242,6 +242,16 @@ public final class NodeConfig {
         return Collections.unmodifiableSortedMap(effective);
     }
 
+    /** The settings that were given, in any way, as the flags of {@code likewise node}: {@code --name=value}. */
+    public List<String> flags() {
+        return ITEMS.values().stream()
+                .filter(item ->
+                        given.containsKey(item.name()) && !item.setting().fixed())
+                .flatMap(
+                        item -> given.get(item.name()).values().stream().map(value -> "--" + item.name() + "=" + value))
+                .toList();
+    }
+
     /** A sentence for each setting that was given and has no effect. */
     public List<String> warnings() {
         return warnings;

@@ -51,6 +51,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
     private final AtomicReference<Thread> running = new AtomicReference<>();
     private volatile boolean stopping;
     private volatile Optional<Instant> newest;
+    private volatile Optional<String> failure = Optional.empty();
 
     /**
      * @param backupDir the parent directory of all backups; empty if the node has none
@@ -77,6 +78,11 @@ public final class StoreBackups implements Backups, AutoCloseable {
         return newest;
     }
 
+    /** Why the last backup failed or was refused; empty if it was made, or none was tried since the start. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
     @Override
     public CompletableFuture<Backup> backUp(BackupName name) {
         CompletableFuture<Backup> answer = new CompletableFuture<>();
@@ -96,11 +102,13 @@ public final class StoreBackups implements Backups, AutoCloseable {
             made = make(name);
         } catch (BackupException e) {
             LOG.warn("no backup {}: {}", name, e.getMessage());
+            failure = Optional.of(e.getMessage());
             // Before the answer, because its receiver may start the next backup.
             running.set(null);
             answer.completeExceptionally(e);
             return;
         } catch (RuntimeException e) {
+            failure = Optional.of("a bug: " + e);
             running.set(null);
             answer.completeExceptionally(new BackupException(Reason.FAILED, "a bug: " + e, e));
             throw e;
@@ -113,6 +121,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
 
     private void remember(Instant at) {
         newest = Optional.of(at);
+        failure = Optional.empty();
         try {
             files.noteBackedUp(at);
         } catch (UncheckedIOException e) {

@@ -287,6 +287,15 @@ public final class Engine implements Taps {
         }
     }
 
+    /** Refuses taps and reads while a node that began alone lacks what its cluster has. Any thread. */
+    public void behindItsCluster(boolean still) {
+        if (still) {
+            refusals.add(Refusals.Reason.BEHIND, "joining: this node began alone, and fetches what its cluster has");
+        } else {
+            refusals.remove(Refusals.Reason.BEHIND);
+        }
+    }
+
     /** Ends this replica: it must not continue. Any thread; the first reason counts. */
     public void doubt(String why) {
         if (doubt.compareAndSet(null, why)) {
@@ -559,12 +568,13 @@ public final class Engine implements Taps {
             CLOCK_WRONG,
             STARTING,
             JOINING,
+            BEHIND,
             ARRIVING
         }
 
         /** Reasons to refuse reads, too. */
         private static final Set<Reason> FOR_READS =
-                EnumSet.of(Reason.STOPPING, Reason.STARTING, Reason.JOINING, Reason.ARRIVING);
+                EnumSet.of(Reason.STOPPING, Reason.STARTING, Reason.JOINING, Reason.BEHIND, Reason.ARRIVING);
 
         private final Map<Reason, String> sentences = new EnumMap<>(Reason.class);
         private volatile Optional<String> forTaps = Optional.empty();

@@ -5,6 +5,7 @@ import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
+import dev.likewise.node.health.Readings.Reading;
 import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
@@ -27,18 +28,27 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Label;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** All metrics of one node. Safe for all threads; ends with {@link #close}. */
@@ -51,6 +61,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final StepTimers steps;
     private final RequestTimers requests;
+    private final MultiCollector collector;
 
     /** Registers all metrics. Their values are read at each scrape. */
     public NodeMetrics(Sources sources) {
@@ -66,7 +77,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
         ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
         UpkeepMetrics upkeep = new UpkeepMetrics(sources);
-        registry.getPrometheusRegistry().register((MultiCollector) () -> {
+        collector = () -> {
             MetricWriter out = new MetricWriter();
             traffic.write(out);
             replica.write(out);
@@ -74,7 +85,8 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
             links.writeRegion(out, sources);
             upkeep.write(out);
             return new MetricSnapshots(out.snapshots());
-        });
+        };
+        registry.getPrometheusRegistry().register(collector);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ClassLoaderMetrics().bindTo(registry);
@@ -107,6 +119,24 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
         return steps;
     }
 
+    /** The node's own gauges and counters now, and what the error budgets count. Touches the disk. */
+    public List<Reading> readings() {
+        List<Reading> readings = new ArrayList<>(requests.budgets());
+        for (MetricSnapshot metric : collector.collect()) {
+            String name = metric.getMetadata().getName();
+            for (DataPointSnapshot point : metric.getDataPoints()) {
+                Map<String, String> labels =
+                        point.getLabels().stream().collect(Collectors.toMap(Label::getName, Label::getValue));
+                if (point instanceof GaugeDataPointSnapshot gauge) {
+                    readings.add(new Reading(name, labels, gauge.getValue()));
+                } else if (point instanceof CounterDataPointSnapshot counter) {
+                    readings.add(new Reading(name + "_total", labels, counter.getValue()));
+                }
+            }
+        }
+        return readings;
+    }
+
     @Override
     public String scrape(boolean openMetrics) {
         return registry.scrape(openMetrics ? OPEN_METRICS : TEXT);
@@ -128,6 +158,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
      * @param certificates the certificates that this node presents
      * @param unusableFiles how many sets of changed key or certificate files are unusable
      * @param backedUp the time of the newest backup; empty before the first
+     * @param backupFailed whether the last backup failed
      * @param wallMicros the wall clock that stamps use
      * @param clock the clock for all other times
      */
@@ -144,6 +175,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
             Supplier<List<CertificateTerm>> certificates,
             IntSupplier unusableFiles,
             Supplier<Optional<Instant>> backedUp,
+            BooleanSupplier backupFailed,
             LongSupplier wallMicros,
             Clock clock) {}
 

@@ -39,6 +39,10 @@ final class UpkeepMetrics {
                         "likewise_unusable_files",
                         "Sets of changed key or certificate files that are unusable. Old ones apply until a restart.")
                 .is(sources.unusableFiles().getAsInt());
+        out.gauge(
+                        "likewise_backup_failed",
+                        "1 if the last backup since this node's start failed or was refused, else 0.")
+                .is(sources.backupFailed().getAsBoolean() ? 1 : 0);
         sources.backedUp()
                 .get()
                 .ifPresent(at -> out.gauge(

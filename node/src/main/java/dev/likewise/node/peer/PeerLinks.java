@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,8 @@ public final class PeerLinks implements Retirements {
     private final ShardInbox inbox;
 
     private volatile List<PeerStatus> status = List.of();
+    private volatile Supplier<String> health = () -> "";
+    private volatile Map<ReplicaId, String> healthOfPeers = Map.of();
     private volatile long droppedFrames;
     private volatile int openConnections;
     /** Opens when this node's clock has been compared with the clocks of all peers that answer. */
@@ -152,10 +155,12 @@ public final class PeerLinks implements Retirements {
     private void tick() {
         faults.expire();
         Now now = clock.get();
+        gossip.tellHealth(health.get());
         gossip.tick(now);
         answerRetirements(now.ticks());
         if (clockCompared.getCount() > 0 || tick++ % STATUS_EVERY_TICKS == 0) {
             status = board.map(gossip.status(), now.ticks());
+            healthOfPeers = gossip.healthOfPeers();
             judgeClock();
             droppedFrames = table.droppedFrames();
             openConnections = table.openConnections();
@@ -255,6 +260,16 @@ public final class PeerLinks implements Retirements {
         return status;
     }
 
+    /** Sets who says what the peers hear of this node's health. It is asked at each tick, and must not block. */
+    public void tellHealth(Supplier<String> note) {
+        health = note;
+    }
+
+    /** What each linked peer said last of its health, as of at most four ticks ago. */
+    public Map<ReplicaId, String> healthOfPeers() {
+        return healthOfPeers;
+    }
+
     /** Frames dropped since the start because peers did not read; not those that faults dropped. */
     public long droppedFrames() {
         return droppedFrames;
@@ -280,7 +295,7 @@ public final class PeerLinks implements Retirements {
     }
 
     /** Event loop only. */
-    void onLoopAfter(long millis, Runnable work) {
+    public void onLoopAfter(long millis, Runnable work) {
         loop.schedule(() -> guarded(work), millis, TimeUnit.MILLISECONDS);
     }
 

@@ -48,6 +48,7 @@ final class AdminCases {
                 ApiCase.of("a look at too many posts", "GET", "/v1/admin/top", "/v1/admin/top?n=101")
                         .refusedFor("n"),
                 look("/v1/admin/peers"),
+                look("/v1/admin/health"),
                 look("/v1/admin/members"),
                 look("/v1/admin/state"),
                 look("/v1/admin/config"));

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,29 +50,6 @@ class ConsoleTest {
 
     private static Stream<String> paths() {
         return Stream.concat(Stream.of("/"), Console.FILES.stream().map(file -> "/console/" + file));
-    }
-
-    /**
-     * Those of error budgets look back for hours, which nobody does who has just opened a page; and a node that is down shows
-     * none.
-     */
-    @Test
-    void theOperatorSeesARowForEachAlert() throws IOException {
-        Path rules = ROOT.resolve("docker/prometheus/rules/likewise.yml");
-
-        assertThat(found(Files.readString(FILES.resolve("health.js")), "alert: \"(Likewise\\w+)\""))
-                .containsExactlyInAnyOrderElementsOf(found(Files.readString(rules), "alert: (Likewise\\w+)").stream()
-                        .filter(alert -> !alert.startsWith("LikewiseErrorBudget")
-                                && !alert.matches("Likewise(Node|Region|AllNodes)Down"))
-                        .toList());
-    }
-
-    private static Set<String> found(String text, String pattern) {
-        return Pattern.compile(pattern)
-                .matcher(text)
-                .results()
-                .map(match -> match.group(1))
-                .collect(Collectors.toSet());
     }
 
     @Test

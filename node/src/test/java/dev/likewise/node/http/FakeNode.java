@@ -17,6 +17,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
@@ -317,6 +318,32 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     @Override
     public ShardPlacement placement() {
         return new ShardPlacement(SHARDS, spread);
+    }
+
+    @Override
+    public Health health() {
+        Health.Trouble trouble = new Health.Trouble(
+                "LikewiseBackupOld",
+                Health.Level.WARNING,
+                List.of("us/us-1"),
+                "a summary",
+                "",
+                Health.Danger.AT_RISK,
+                "what it means",
+                "what to do",
+                List.of(new Health.Step("where", "a command")),
+                "likewisebackupold");
+        Health.NodeHealth node =
+                new Health.NodeHealth("us/us-1", self().toString(), trouble.level(), "takes taps", true, "");
+        return new Health(
+                node.node(),
+                trouble.level(),
+                "a headline",
+                trouble.danger(),
+                "data",
+                List.of(trouble),
+                List.of(node),
+                trouble.steps().get(0));
     }
 
     @Override

@@ -257,6 +257,7 @@ class StatusCodesTest {
                 after("the admin's unreadiness", 503, "", "GET", "/readyz", "/readyz", unready),
                 ok("the admin's status", 200, "GET", "/v1/admin/status", "/v1/admin/status"),
                 ok("the admin's peers", 200, "GET", "/v1/admin/peers", "/v1/admin/peers"),
+                ok("the admin's health", 200, "GET", "/v1/admin/health", "/v1/admin/health"),
                 ok("the admin's members", 200, "GET", "/v1/admin/members", "/v1/admin/members"),
                 ok("the admin's state", 200, "GET", "/v1/admin/state", "/v1/admin/state"),
                 no("the admin's audit of nothing", 404, "not-found", "GET", audit, "/v1/admin/audits/k3-9"),

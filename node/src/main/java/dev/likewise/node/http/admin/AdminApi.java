@@ -43,6 +43,7 @@ public final class AdminApi {
                         Media.TEXT,
                         new MetricsRoute(backend.observed().scraper(), pool)),
                 RouteSpec.get("/v1/admin/top", node::top),
+                RouteSpec.get("/v1/admin/health", node::health),
                 RouteSpec.get("/v1/admin/status", node::status),
                 RouteSpec.get("/v1/admin/peers", node::peers),
                 RouteSpec.get("/v1/admin/members", node::members),

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** The state of this node: readiness, status, peers, members, digests and hot posts. */
+/** The state of this node: readiness, health, status, peers, members, digests and hot posts. */
 final class StatusRoutes {
     private static final int TOP_DEFAULT = 10;
 
@@ -67,6 +67,10 @@ final class StatusRoutes {
         view.notReady().ifPresent(reasons::add);
         backend.taps().refusal().filter(reason -> !reasons.contains(reason)).ifPresent(reasons::add);
         return reasons;
+    }
+
+    void health(Request request, Responder responder) {
+        respond(responder, HttpResponseStatus.OK, view.health());
     }
 
     void status(Request request, Responder responder) {

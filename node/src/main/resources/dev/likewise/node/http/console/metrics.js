@@ -70,13 +70,4 @@ export class Metrics {
     const grown = this.growth(name, wanted);
     return grown === undefined ? undefined : (grown * 1000) / (this.#last.at - this.#first.at);
   }
-
-  /** The upper bound of the bucket that contains a quantile of the window; undefined without samples. */
-  quantile(name, share) {
-    const buckets = this.all(name + "_bucket")
-      .map(({ labels }) => ({ le: labels.le === "+Inf" ? Infinity : Number(labels.le), grown: this.growth(name + "_bucket", { le: labels.le }) ?? 0 }))
-      .sort((a, b) => a.le - b.le);
-    const all = buckets.at(-1)?.grown;
-    return all ? buckets.find((bucket) => bucket.grown >= share * all).le : undefined;
-  }
 }

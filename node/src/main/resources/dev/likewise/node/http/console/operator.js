@@ -1,71 +1,72 @@
-// The page on a node's admin port. It shows the node, and offers only the actions that an operator needs.
-import { attribute, clock, disks, fill, h, lasted, number, plural, table, text } from "./dom.js";
+// The page on a node's admin port: first the health of the whole cluster, then the details of this node.
+import { clock, disks, fill, h, lasted, number, plural, table, text } from "./dom.js";
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
-import { reach, token } from "./net.js";
+import { id, Problem, reach, token } from "./net.js";
 import { makeReplication } from "./replication.js";
 import { linkedTo, makeMembers, stateOf } from "./retire.js";
 import { tabs } from "./tabs.js";
 
 const LOOK_MS = 1000;
-/** A node that does not answer is polled less often. */
-const LOST_MS = 4000;
 const METRICS_MS = 5000;
 const TOP = 20;
 
 const node = reach("");
 const metrics = new Metrics();
 /** The node's latest answers. */
-const known = { status: null, down: null };
+const known = { health: null, status: null, down: null };
 
 /** Starts to show the node that served this page. */
 export async function begin() {
   if (!(await allowed())) return;
   const { settings } = await node.get("/v1/admin/config");
-  const bar = makeBar(settings);
   const facts = makeFacts();
   const replication = makeReplication();
   const hot = makeHot();
   const members = makeMembers(async (replica) => (await node.post("/v1/admin/retire", { replica })).safe);
-  const health = makeHealth(node);
+  const health = makeHealth();
   const tab = () => new URLSearchParams(location.hash.slice(1)).get("tab");
   const { elements, show: showTab } = tabs(
     {
       replication: { title: "Replication", body: replication.element },
       hot: { title: "Hot", body: hot.element },
       members: { title: "Members", body: members.element },
-      health: { title: "Health", body: health.element },
       settings: { title: "Settings", body: makeSettings(settings) },
     },
     tab(),
     (name) => history.replaceState(null, "", "#tab=" + name),
   );
   addEventListener("hashchange", () => showTab(tab()));
-  document.body.append(
-    bar.element,
-    h("main", { className: "operator" }, facts.element, h("section", { className: "tools", ariaLabel: "Details" }, ...elements)),
-  );
-  look(() => {
-    bar.show();
-    if (!known.status) return;
+  const details = h("section", { className: "tools", ariaLabel: "Details" }, ...elements);
+  const side = h("div", { className: "side" }, h("section", {}, health.nodes), facts.element);
+  document.body.append(makeBar(settings), h("main", { className: "operator" }, health.element, side, details));
+  // Two loops, so that slow details never delay the verdict.
+  every(async () => {
+    await askHealth();
+    if (known.down) health.showLost(known.health, known.down);
+    else health.show(known.health);
+    [facts.element, details].forEach((old) => (old.hidden = Boolean(known.down)));
+  });
+  every(async () => {
+    if (known.down) return;
+    await Promise.all([ask(), measure()]);
     facts.show();
     replication.show(known.status, known.peers, metrics);
     hot.show(known.top, metrics);
     members.show(known.members, known.status.replica, known.peers);
-    health.show(known.status, known.peers, metrics);
   });
 }
 
 /** Checks that the page may use the port. Asks the user for the token if the port needs one. */
 async function allowed() {
   try {
-    await node.get("/v1/admin/status");
+    await node.get("/v1/admin/health");
     return true;
   } catch (problem) {
     if (problem.status !== 401) throw problem;
   }
-  const input = h("input", { type: "password", id: "token", autocomplete: "off" });
+  const input = h("input", { type: "password", id: "token", autocomplete: "current-password" });
   const form = h(
     "form",
     { className: "sorry", onsubmit: (event) => {
@@ -75,25 +76,35 @@ async function allowed() {
     } },
     h("label", { htmlFor: "token", text: "This admin port needs a token" }),
     input,
-    h("button", { text: "Enter" }),
+    token.get() ? h("p", { className: "bad", role: "alert", text: "The node refused the last token." }) : null,
+    h("p", { className: "muted", text: "It is in the file that the setting admin-token-file names. Only this tab keeps it." }),
+    h("button", { className: "strong", text: "Enter" }),
   );
   document.body.append(form);
   input.focus();
   return false;
 }
 
-/** Polls the node while the page is visible, and shows each answer. */
-async function look(show) {
-  if (document.visibilityState === "visible") {
-    try {
-      await Promise.all([ask(), measure()]);
-      known.down = null;
-    } catch (problem) {
-      known.down ??= { since: Date.now(), why: problem.message };
-    }
-    show();
+/** Repeats a task while the page is visible. The verdict says so if the node does not answer. */
+async function every(task) {
+  try {
+    if (document.visibilityState === "visible") await task();
+  } catch (problem) {
+    if (!(problem instanceof Problem)) throw problem;
+  } finally {
+    setTimeout(every, LOOK_MS, task);
   }
-  setTimeout(look, known.down ? LOST_MS : LOOK_MS, show);
+}
+
+async function askHealth() {
+  try {
+    known.health = await node.get("/v1/admin/health");
+    known.down = null;
+  } catch (problem) {
+    // The token was replaced. The page asks for the new one when it starts.
+    if (problem.status === 401) location.reload();
+    known.down ??= { since: Date.now(), why: problem.message };
+  }
 }
 
 async function ask() {
@@ -116,89 +127,30 @@ async function measure() {
 }
 
 function makeBar(settings) {
-  const sign = h("span", { className: "sign", ariaHidden: "true" });
-  const sentence = h("p", { className: "sentence", role: "status" });
-  const insecure = settings.insecure === "true";
-  const element = h(
-    "header",
-    { className: "bar" },
-    h("h1", { text: "Likewise" }),
-    h("div", { className: "verdict" }, sign, sentence),
-    h("div", { className: "chooser" }, h("span", { className: insecure ? "badge bad" : "badge", text: insecure ? "operator \u00b7 insecure" : "operator" })),
-  );
-  return {
-    element,
-    show() {
-      const [kind, words] = verdict();
-      text(sentence, words);
-      text(sign, kind === "good" ? "=" : "!");
-      attribute(sign, "class", "sign " + kind);
-    },
-  };
-}
-
-function verdict() {
-  const { status, down } = known;
-  if (down) return ["lost", `has not answered for ${clock(Date.now() - down.since)}: ${down.why}`];
-  const name = `${status.region}/${status.node}`;
-  if (!status.ready) return ["lost", `${name} takes no taps: ${status.reasons[0]}`];
-  if (status.audit.drift_posts > 0) return ["bad", `DRIFT on ${plural(status.audit.drift_posts, "post")}: run an audit with repair`];
-  const up = status.peers.up;
-  const all = up + status.peers.down + status.peers.refused;
-  const behind = Math.max(0, ...Object.values(status.lag_ms));
-  const links = all ? `${up} of ${plural(all, "link")} up` : "no links";
-  const siblings = known.members.some((member) => !member.retired && member.region === status.region && member.node !== status.node);
-  const takes = `${name} takes taps${siblings ? " on " + disks(status.durability) : ""} \u00b7 ${links}`;
-  const silent = status.behind.map((region) => (known.peers.some((peer) => peer.region === region && peer.state === "up") ? "a node of " + region : region));
-  if (silent.length) return ["bad", `${takes} \u00b7 no data from ${silent.join(", ")} for ${lasted(behind)}`];
-  return [up < all || (siblings && status.durability !== status.acks) ? "bad" : "good", takes];
-}
-
-/** A member's state, and whether it is a problem. A node knows more of its siblings than of other regions. */
-function standingOf({ replica }, status, linked) {
-  if (replica === status.replica) return ["this node", !status.ready];
-  const sibling = status.siblings.find((each) => each.replica === replica);
-  if (!sibling) return linked.has(replica) ? ["linked", false] : ["away", true];
-  return [`${sibling.serving ? "serving" : "not serving"}, ${sibling.in_sync ? "in sync" : "not in sync"}`, !(sibling.serving && sibling.in_sync)];
-}
-
-/** A row for each active member, the own region first. */
-function nodeRows(status, members, linked) {
-  const active = members.filter((member) => !member.retired).sort((a, b) => (b.region === status.region) - (a.region === status.region));
-  return active.map((member, i) => {
-    const [words, bad] = standingOf(member, status, linked);
-    return [
-      member.region === active[i - 1]?.region ? "" : member.region,
-      { text: member.node, title: member.replica, className: "words" },
-      { text: words, className: bad ? "words bad" : "words" },
-    ];
-  });
+  const insecure = settings.insecure === "true" ? h("span", { className: "badge bad", text: "insecure" }) : null;
+  return h("header", { className: "top" }, h("h1", { text: "Likewise" }), h("span", { className: "muted push", text: "cluster " + settings.cluster }), insecure, h("a", { href: "/console/runbooks", target: "_blank", text: "Runbooks" }));
 }
 
 function makeFacts() {
   const facts = table("This node", ["", ""]);
   facts.element.classList.add("facts");
-  const nodes = table("Regions and their nodes", ["Region", "~Node", "~State"]);
-  nodes.element.classList.add("regions");
   return {
-    element: h("section", { className: "stage flat", ariaLabel: "Node" }, facts.element, nodes.element),
+    element: h("section", { ariaLabel: "This node" }, facts.element, auditRow()),
     show() {
-      const { status, down, members, peers } = known;
+      const { status, members, peers } = known;
       const linked = linkedTo(peers);
       const away = members.filter((member) => stateOf(member, status.replica, linked) === "away").length;
       fill(facts.body, [
         ["Replica", status.replica],
-        ["Cluster", status.cluster],
         ["Version", status.version],
         ["Up for", clock(status.uptime_ms)],
         ["A new tap is on", `${disks(status.durability)} (acks ${status.acks})`],
         ["Has all taps up to", status.as_of.replace("T", " ").replace("Z", " UTC")],
         ["Own records that no peer has yet", number(status.unsent_records)],
         ["Shards", `${number(status.shards)}${status.pending_shards ? `, ${status.pending_shards} pending` : ""}`],
+        ["Tombstones", `${number(status.tombstones.live)} kept, ${number(status.tombstones.purged)} purged`],
         ["Members", `${number(status.members.active - away)} active, ${away ? `${number(away)} away, ` : ""}${number(status.members.retired)} retired`],
       ]);
-      fill(nodes.body, nodeRows(status, members, linked));
-      facts.element.classList.toggle("lost", Boolean(down));
     },
   };
 }
@@ -207,4 +159,29 @@ function makeSettings(settings) {
   const made = table("~Settings in effect", ["Setting", "~Value"]);
   fill(made.body, Object.entries(settings).map(([name, value]) => [name, { text: value, className: "words" }]));
   return h("div", { className: "scroll" }, made.element);
+}
+
+function auditRow() {
+  const said = h("span", { className: "muted", role: "status" });
+  const button = h("button", {
+    type: "button",
+    text: "Audit everything now",
+    onclick: async () => {
+      button.disabled = true;
+      try {
+        let found = await node.post("/v1/admin/audit", {});
+        while (found.state === "running") {
+          text(said, `${found.progress.phase}: ${plural(found.progress.rows, "row")}, shard ${found.progress.shards_done} of ${found.progress.shards}`);
+          await new Promise((go) => setTimeout(go, 300));
+          found = await node.get("/v1/admin/audits/" + id(found.id));
+        }
+        text(said, `${found.state}: ${plural(found.progress.rows, "row")} in ${lasted(Date.parse(found.finished_at) - Date.parse(found.started_at))}, ${found.totals.drift ? plural(found.totals.drift, "difference") : "no drift"}`);
+      } catch (problem) {
+        text(said, problem.message);
+      } finally {
+        button.disabled = false;
+      }
+    },
+  });
+  return h("div", { className: "row below" }, button, said);
 }

@@ -1,26 +1,28 @@
-// Shows docs/operations.md from the node's jar: as a page, and as advice in the console. Supports only the Markdown
-// that this document uses. A test checks that no raw Markdown is left.
+// Shows docs/operations.md from the node's jar as a page. Supports only the Markdown that this document uses.
+// A test checks that no raw Markdown is left.
 import { h } from "./dom.js";
+import { reach } from "./net.js";
 
 const DOCUMENT = "/console/operations.md";
 const BLOCKS = [
   [/^(#+) (.*)$/, (found) => h("h" + found[1].length, { id: anchor(found[2]) }, ...inline(found[2]))],
   [/^!\[([^\]]*)\]/, (found) => h("p", { className: "muted", text: `(Picture: ${found[1]})` })],
 ];
-const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\[((?:[^\][]|\[[^\]]*\])+)\]\(([^)]+)\)/g;
+const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\[((?:[^\][]|\[[^\]]*\])+)\]\(([^)]+)\)|\*(\w[^*]*)\*/g;
 
 const anchor = (title) => title.toLowerCase().replaceAll(" ", "-");
 
-/** Renders code, bold text and links. A link to a file that the node does not serve shows the file's name. */
+/** Renders code, bold and italic text, and links. A link to a file that the node does not serve shows the file's name. */
 function inline(words) {
   const made = [];
   let from = 0;
   for (const found of words.matchAll(INLINE)) {
-    const [all, code, bold, name, target] = found;
+    const [all, code, bold, name, target, italic] = found;
     made.push(words.slice(from, found.index));
     from = found.index + all.length;
     if (code) made.push(h("code", { text: code }));
     else if (bold) made.push(h("strong", {}, ...inline(bold)));
+    else if (italic) made.push(h("em", { text: italic }));
     else if (target.startsWith("#")) made.push(h("a", { href: "/console/runbooks" + target }, ...inline(name)));
     else made.push(...(target.startsWith(name) ? [] : [...inline(name), ", "]), "docs/" + target);
   }
@@ -47,7 +49,7 @@ function render(lines) {
       i++;
     } else if (first.startsWith("    ")) {
       const code = whole((line, next) => line.startsWith("    ") || (!line && next?.startsWith("    ")));
-      made.push(h("pre", { text: code.map((line) => line.slice(4)).join("\n") }));
+      made.push(h("pre", { tabIndex: 0, text: code.map((line) => line.slice(4)).join("\n") }));
     } else if (first.startsWith("|")) {
       const rows = whole((line) => line.startsWith("|")).map((line) => line.slice(1, -1).split(/(?<!\\)\|/).map((cell) => inline(cell.trim())));
       const row = (cells, tag) => h("tr", {}, ...cells.map((cell) => h(tag, { className: "words" }, ...cell)));
@@ -66,34 +68,12 @@ function render(lines) {
   return made;
 }
 
-let loaded;
-const load = () => (loaded ??= fetch(DOCUMENT).then((answer) => (answer.ok ? answer.text() : Promise.reject(new Error(answer.statusText)))));
-
 /** The URL of a runbook. */
 export const runbook = (page) => "/console/runbooks#" + page;
 
-/** An element with a runbook's advice. It is empty until the document is loaded. */
-export function advice(page) {
-  const element = h("div", { className: "advice" });
-  load().then(
-    (text) => {
-      const all = text.split("\n");
-      const begin = all.findIndex((line) => line.startsWith("#") && anchor(line.replace(/^#+ /, "")) === page);
-      const end = all.findIndex((line, i) => i > begin && line.startsWith("#"));
-      const section = all.slice(begin, end < 0 ? undefined : end);
-      const first = section.find((line) => line.startsWith("**What to do.**")) ?? "";
-      element.append(...inline(first.replace("**What to do.** ", "")));
-      // Links open in a new tab, so that the console stays open.
-      element.querySelectorAll("a").forEach((link) => (link.target = "_blank"));
-    },
-    () => (loaded = undefined),
-  );
-  return element;
-}
-
 /** Shows all runbooks, and scrolls to the one that the URL names. */
 export async function begin() {
-  const text = await load();
+  const text = await reach("").text(DOCUMENT);
   document.title = "Likewise runbooks";
   document.body.append(h("main", { className: "runbooks" }, h("article", {}, ...render(text.split("\n")))));
   // The anchor did not exist yet when the browser looked for it.

@@ -234,7 +234,8 @@ final class NodeInstance implements AutoCloseable {
                 warnings.certificates(),
                 warnings.fileTroubles(),
                 servers().flatMap(NodeHttp::limitsHint),
-                backups.failure());
+                backups.failure(),
+                eraser.scrubFailure());
     }
 
     /** The limit for all members' logs. The own log is kept for peers and for consumers of events. */

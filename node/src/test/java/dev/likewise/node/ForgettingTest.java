@@ -215,6 +215,25 @@ class ForgettingTest {
                 .isOne();
     }
 
+    @Test
+    void aScrubThatFailsIsATroubleUntilOneWorks() throws Exception {
+        us.erasures().order(BOTH).toCompletableFuture().get();
+        awaitStates(State.REMOVED);
+        // The note of the scrub cannot be written.
+        Path obstacle = Files.createDirectory(dir.resolve("us/scrubbed.new"));
+
+        moveClocks(DAY.multipliedBy(8));
+
+        eventually(
+                () -> assertThat(eu.view().health().toString()).contains("us/us-1 keeps forgotten names in its files"));
+        Files.delete(obstacle);
+        us.erasures()
+                .audit(List.of(OF_USER.receipt()), true)
+                .toCompletableFuture()
+                .get();
+        eventually(() -> assertThat(eu.view().health().toString()).doesNotContain("forgotten names"));
+    }
+
     private void cutOff(boolean cut) {
         cut(ap, "us", cut);
         cut(ap, "eu", cut);

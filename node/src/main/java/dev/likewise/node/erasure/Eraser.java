@@ -109,6 +109,11 @@ public final class Eraser implements Erasures, AutoCloseable {
         scrubs.scheduleWithFixedDelay(scrubber::scrubIfDue, 1, 1, TimeUnit.SECONDS);
     }
 
+    /** Why the last scrub that was due has failed; empty if it has not. */
+    public Optional<String> scrubFailure() {
+        return scrubber.failure();
+    }
+
     @Override
     public CompletionStage<Orders> order(List<Erasure> erasures) {
         return on(requests, () -> {

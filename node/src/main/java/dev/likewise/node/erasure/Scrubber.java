@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,8 @@ final class Scrubber {
 
     /** No scrub is due before this time. Keeps the receipts from being read every second. */
     private long notBeforeMicros;
+
+    private volatile Optional<String> failure = Optional.empty();
 
     Scrubber(Engine engine, DataFiles files, SystemClock clock, long everyMillis) {
         this.engine = engine;
@@ -122,6 +125,11 @@ final class Scrubber {
         return Math.max(note.atMicros(), oldest) + everyMicros;
     }
 
+    /** Why the last scrub that was due has failed. Any thread may ask. */
+    Optional<String> failure() {
+        return failure;
+    }
+
     /** Scrubs if that is due. Never throws, because an exception would end the schedule. */
     void scrubIfDue() {
         long now = clock.wallMicros();
@@ -138,6 +146,7 @@ final class Scrubber {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             notBeforeMicros = now + Math.min(everyMicros, RETRY_MICROS);
+            failure = Optional.of("The scrub failed: " + e.getMessage());
             if (!Thread.currentThread().isInterrupted()) {
                 LOG.warn("forgotten names stay in the files, until the next try within an hour: {}", e.toString());
             }
@@ -163,6 +172,7 @@ final class Scrubber {
             store.rewriteFiles();
         }
         write(new Note(began, HybridTimestamp.max(before.covers(), covers), left));
+        failure = Optional.empty();
         LOG.info(
                 "scrubbed in {} s: {} forgotten names are gone from the files, {} are still in rows",
                 TimeUnit.MICROSECONDS.toSeconds(clock.wallMicros() - began),

@@ -55,6 +55,7 @@ public final class HealthWatch implements AutoCloseable {
      * @param fileTroubles why changed key files are unusable, each beginning with the setting and a colon
      * @param limitsHint says that many users share the limit of one address
      * @param backupFailure why the last backup failed
+     * @param scrubFailure why the last scrub failed
      */
     public record Facts(
             ReplicaId self,
@@ -65,7 +66,8 @@ public final class HealthWatch implements AutoCloseable {
             List<CertificateTerm> certificates,
             List<String> fileTroubles,
             Optional<String> limitsHint,
-            Optional<String> backupFailure) {
+            Optional<String> backupFailure,
+            Optional<String> scrubFailure) {
         List<String> linked() {
             return HealthWatch.linked(peers);
         }

@@ -78,6 +78,9 @@ final class OwnChecks {
         errorBudget("reads", READS_FAILED_SHARE_MAX);
         keys(facts, now);
         backups(facts);
+        facts.scrubFailure()
+                .ifPresent(why -> found.add(Alert.without(
+                        node, node + " keeps forgotten names in its files", why, List.of(space()), "a-scrub-fails")));
         facts.limitsHint()
                 .ifPresent(hint -> found.add(Alert.without(
                         node,

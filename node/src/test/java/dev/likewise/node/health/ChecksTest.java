@@ -52,7 +52,7 @@ class ChecksTest {
         RegionStatus region = new RegionStatus("region", List.of());
         Optional<String> none = Optional.empty();
         return checks.judge(
-                new Facts(US, members(members), List.of(), region, notReady, List.of(), List.of(), none, none),
+                new Facts(US, members(members), List.of(), region, notReady, List.of(), List.of(), none, none, none),
                 Instant.EPOCH);
     }
 

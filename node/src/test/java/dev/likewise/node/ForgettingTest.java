@@ -137,12 +137,16 @@ class ForgettingTest {
                                 OF_POST.order())))
                 .allMatch(stored -> stored.isNone())));
         cluster.awaitConverged();
+        // The first scrub of eu cannot write its note.
+        Path obstacle = Files.createDirectory(dir.resolve("eu/scrubbed.new"));
         moveClocks(DAY.multipliedBy(9).plusMinutes(20));
         for (Node node : nodes) {
             eventually(() -> assertThat(feed(node)).doesNotContain(USER, POST));
-            eventually(() -> assertThat(dir.resolve(node.view().self().region()).resolve("scrubbed"))
-                    .exists());
         }
+        eventually(() -> assertThat(List.of(dir.resolve("us/scrubbed"), dir.resolve("ap/scrubbed")))
+                .allMatch(Files::exists));
+        eventually(() -> assertThat(us.view().health().toString()).contains("eu/eu-1 keeps forgotten names"));
+        Files.delete(obstacle);
         moveClocks(DAY.plusMillis(stated));
 
         awaitStates(State.GONE);
@@ -152,6 +156,8 @@ class ForgettingTest {
             assertThat(count(node, "p1")).isOne();
         }
         assertThat(filesWithAName(dir.resolve("old-us"))).isNotEmpty();
+
+        eventually(() -> assertThat(us.view().health().toString()).doesNotContain("forgotten names"));
 
         // The names may be used again.
         eventually(() -> send(eu, "POST", "/v1/posts/" + POST + "/likes", USER, ""));
@@ -213,25 +219,6 @@ class ForgettingTest {
                         .get()
                         .setAside())
                 .isOne();
-    }
-
-    @Test
-    void aScrubThatFailsIsATroubleUntilOneWorks() throws Exception {
-        us.erasures().order(BOTH).toCompletableFuture().get();
-        awaitStates(State.REMOVED);
-        // The note of the scrub cannot be written.
-        Path obstacle = Files.createDirectory(dir.resolve("us/scrubbed.new"));
-
-        moveClocks(DAY.multipliedBy(8));
-
-        eventually(
-                () -> assertThat(eu.view().health().toString()).contains("us/us-1 keeps forgotten names in its files"));
-        Files.delete(obstacle);
-        us.erasures()
-                .audit(List.of(OF_USER.receipt()), true)
-                .toCompletableFuture()
-                .get();
-        eventually(() -> assertThat(eu.view().health().toString()).doesNotContain("forgotten names"));
     }
 
     private void cutOff(boolean cut) {

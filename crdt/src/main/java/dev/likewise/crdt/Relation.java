@@ -17,6 +17,9 @@ public final class Relation {
     /** (HIDES_COUNTS, user, {@link #FLAG}): the user wants to see no counts. */
     public static final int HIDES_COUNTS = 4;
 
+    /** (ADOPTED_BY, visitor, a hash of the account): the account gets the visitor's likes. The oldest register counts. */
+    public static final int ADOPTED_BY = 8;
+
     /** The only member in relations that are a yes-or-no flag of their subject. */
     public static final String FLAG = "yes";
 

@@ -8,7 +8,9 @@ import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.config.Settings.VisitorSettings;
 import dev.likewise.node.disk.Trees;
+import dev.likewise.node.http.auth.VisitorTokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +105,8 @@ final class LocalCluster implements AutoCloseable {
                             "dev", region, nodeName(region, number), directory().resolve(data))
                     .with("found", "" + (number == 1))
                     .with("chaos", "true")
+                    .with("auth", "none,visitor")
+                    .with("visitor-key-file", visitorKey().toString())
                     .with("insecure", "" + insecure)
                     // A page under development is served from another port.
                     .with("cors-origins", "localhost")
@@ -115,6 +119,20 @@ final class LocalCluster implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
+    }
+
+    /** One key for all nodes, so that a visitor is the same in each region. */
+    private Path visitorKey() {
+        Path file = directory().resolve(VisitorSettings.OWN_KEY);
+        try {
+            VisitorTokens.makeKeyFile(file);
+        } catch (IOException e) {
+            throw Failure.usage(
+                    "--data: '" + directory() + "' cannot be written (expected: a directory of this user's): "
+                            + e.getCause(),
+                    e);
+        }
+        return file;
     }
 
     /** Several nodes share a laptop's memory. */

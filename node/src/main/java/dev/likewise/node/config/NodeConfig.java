@@ -43,9 +43,9 @@ public final class NodeConfig {
         this.warnings = List.copyOf(warnings);
         Map<String, List<?>> values = new TreeMap<>();
         ITEMS.forEach((name, item) -> values.put(name, read(item, given.get(name))));
-        if (values.get("auth").contains("none")) {
+        if (values.get("auth").get(0).toString().contains("none")) {
             // No rate limits by default: development and load tests have one user and one address.
-            Stream.of("rate-user", "rate-address")
+            Stream.of("rate-user", "rate-address", "rate-visitors")
                     .filter(name -> !given.containsKey(name))
                     .forEach(name -> values.put(name, List.of(0)));
         }
@@ -195,13 +195,29 @@ public final class NodeConfig {
         boolean keys = has("jwt-secret-file") || has("jwt-jwks-file");
         require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
-        loopback(settings.node().http(), "http", settings.access().isJwt(), "auth jwt");
+        checkVisitors();
+        loopback(settings.node().http(), "http", !settings.access().believesNames(), "auth jwt or auth visitor");
         loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
         loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");
         settings.node().redis().ifPresent(redis -> {
             Stream.of("http", "admin", "gossip").forEach(other -> differ("redis", other));
             loopback(redis, "redis", settings.access().isJwt() && has("tls-cert-file"), "auth jwt and tls-cert-file");
         });
+    }
+
+    private void checkVisitors() {
+        boolean visitors = settings.access().hasVisitors();
+        require(visitors || !has("visitor-key-file"), "auth", "visitor or jwt,visitor, as there is a visitor-key-file");
+        require(
+                !visitors || has("visitor-key-file") || !has("peer"),
+                "auth",
+                "with visitor-key-file, as all nodes of a cluster need the same key; copy "
+                        + Settings.VisitorSettings.OWN_KEY
+                        + " from the first node's data directory, or run 'openssl rand -base64 32 > visitor.key' once");
+        require(
+                !has("redis") || !settings.access().auth().equals("visitor"),
+                "auth",
+                "jwt,visitor, as clients of the redis port need a token with a scope");
     }
 
     private boolean has(String name) {

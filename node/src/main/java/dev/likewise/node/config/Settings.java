@@ -26,6 +26,7 @@ public record Settings(
         NodeSettings node,
         AccessSettings access,
         JwtSettings jwt,
+        VisitorSettings visitors,
         TlsSettings tls,
         EngineSettings engine,
         StoreSettings store,
@@ -149,16 +150,18 @@ public record Settings(
             @Setting(
                     name = "auth",
                     value = "none",
-                    pattern = "none|jwt",
+                    pattern = "none|jwt|visitor|(none|jwt),visitor|visitor,(none|jwt)",
+                    expected = "none or jwt or visitor or jwt,visitor or none,visitor",
                     help = "How users are identified. none believes the user that a client names, for"
-                            + " development. jwt accepts signed tokens only.")
+                            + " development. jwt accepts signed tokens only. visitor gives browsers without an account a"
+                            + " token of their own.")
             String auth,
 
             @Setting(
                     name = "likers-visibility",
                     value = "users",
                     pattern = "everyone|users|scope",
-                    help = "Who may see who likes a post: everyone, identified users, or tokens with the scope"
+                    help = "Who may see who likes a post: everyone, users with an account, or tokens with the scope"
                             + " likers:read. Only scope also hides the sample of three users beside a count.")
             String likersVisibility,
 
@@ -223,9 +226,19 @@ public record Settings(
 
             @Setting(name = "chaos", value = "false", help = "Let the admin port put faults on links, clock and disk.")
             boolean chaos) {
-        /** Whether users need signed tokens. */
+        /** Whether tokens of an identity provider name accounts. */
         public boolean isJwt() {
-            return auth.equals("jwt");
+            return auth.contains("jwt");
+        }
+
+        /** Whether browsers can become visitors. */
+        public boolean hasVisitors() {
+            return auth.contains("visitor");
+        }
+
+        /** Whether the node believes the user that a client names. */
+        public boolean believesNames() {
+            return auth.contains("none");
         }
     }
 
@@ -271,6 +284,51 @@ public record Settings(
 
             @Setting(name = "auth-queue-max", value = "256", range = "1 to 1000000", fixed = true)
             int queueMax) {}
+
+    /** How browsers without an account get an identity under {@code auth visitor}. */
+    public record VisitorSettings(
+            @Setting(
+                    name = "visitor-key-file",
+                    expected = FILE,
+                    help = "A file with the keys of visitors' tokens, the same on all nodes: 1 to 4 lines of at least"
+                            + " 32 characters. The first line signs. Read again when it changes. Without it, a node"
+                            + " without peers makes visitor.key in its data directory.")
+            Optional<Path> keyFile,
+
+            @Setting(
+                    name = "visitor-ttl",
+                    value = "365d",
+                    range = "1min to 3650d",
+                    help = "How long a visitor's token is valid. A browser that comes back in time renews it.")
+            long ttlMillis,
+
+            @Setting(
+                    name = "visitor-work-bits",
+                    value = "0",
+                    range = "0 to 24",
+                    help = "The proof of work for a new visitor, in zero bits of a SHA-256; 0 for no proof. Each"
+                            + " further bit doubles the work.")
+            int workBits,
+
+            @Setting(
+                    name = "rate-visitors",
+                    value = "60",
+                    range = "0 to 1000000",
+                    help = "New visitors an hour that one address, or one /64 of IPv6, may get; 0 for no limit. A /24"
+                            + " of IPv4 or a /48 of IPv6 may get four times as many. The default under auth none is"
+                            + " 0.")
+            int perHour,
+
+            @Setting(
+                    name = "rate-visitors-burst",
+                    value = "300",
+                    range = "1 to 1000000",
+                    help = "New visitors that one address may get at once after a pause; a /24 or /48 four times as"
+                            + " many.")
+            int burst) {
+        /** The name of the key file that a node makes in its data directory. */
+        public static final String OWN_KEY = "visitor.key";
+    }
 
     /** The certificates of the three ports. All files are read again when they change. */
     public record TlsSettings(

@@ -4,6 +4,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.config.Settings.ServingSettings;
+import dev.likewise.node.config.Settings.VisitorSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.limit.RateSettings;
@@ -62,7 +63,7 @@ public record HttpSettings(
 
     public HttpSettings {
         corsOrigins = List.copyOf(corsOrigins);
-        requireSafe("http", http, insecure || auth.jwt().isPresent(), "auth jwt");
+        requireSafe("http", http, insecure || auth.needsTokens(), "auth jwt");
         requireSafe("admin", admin, insecure || auth.adminTokenFile().isPresent(), "admin-token-file");
         for (String origin : corsOrigins) {
             if (!ORIGIN.matcher(origin).matches()) {
@@ -105,6 +106,7 @@ public record HttpSettings(
     public static HttpSettings of(NodeConfig config) {
         AccessSettings access = config.settings().access();
         ServingSettings serving = config.settings().serving();
+        VisitorSettings visitors = config.settings().visitors();
         Limits limits = Limits.DEFAULT;
         Timeouts timeouts = Timeouts.DEFAULT;
         return new HttpSettings(
@@ -137,12 +139,22 @@ public record HttpSettings(
                 new AuthSettings(
                         access.isJwt() ? Optional.of(config.settings().jwt()) : Optional.empty(),
                         LikersVisibility.valueOf(access.likersVisibility().toUpperCase(Locale.ROOT)),
-                        access.adminTokenFile()),
+                        access.adminTokenFile(),
+                        access.hasVisitors()
+                                ? Optional.of(new AuthSettings.Visitors(
+                                        visitors.keyFile().orElse(config.data().resolve(VisitorSettings.OWN_KEY)),
+                                        visitors.keyFile().isEmpty(),
+                                        visitors.ttlMillis(),
+                                        visitors.workBits(),
+                                        access.believesNames()))
+                                : Optional.empty()),
                 new RateSettings(
                         new Rate(access.userPerSecond(), access.userBurst()),
                         new Rate(access.addressPerSecond(), access.addressBurst()),
                         access.trustedProxies(),
-                        RATE_BUCKETS_MAX),
+                        RATE_BUCKETS_MAX,
+                        visitors.perHour(),
+                        visitors.burst()),
                 access.insecure());
     }
 

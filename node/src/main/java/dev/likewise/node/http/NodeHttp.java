@@ -36,12 +36,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Both HTTP servers of a node. A node starts them last and stops them first: it calls {@link #drain} while the writers
  * still run, and then {@link #close}.
  */
 public final class NodeHttp implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
+
     private final EventLoops loops;
     private final ReadPool pool;
     private final Auth auth;
@@ -110,6 +114,10 @@ public final class NodeHttp implements AutoCloseable {
                 Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool);
         LiveHub hub = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
+        if (settings.auth().visitors().isPresent() && settings.corsOrigins().isEmpty()) {
+            LOG.warn(
+                    "cors-origins: none, so only pages of this node's own origin get visitors; for a page elsewhere, add --cors-origins https://THE-PAGE'S-HOST");
+        }
         LiveApi live = new LiveApi(hub, rates, cors);
         EventHub events = new EventHub(settings.followersMax());
         HttpServer admin = null;
@@ -138,7 +146,12 @@ public final class NodeHttp implements AutoCloseable {
                     settings.tls(),
                     new Dispatcher(
                             new Router(with(
-                                    publicRoutes(likes, live, events, backend.events(), settings.batchesMax()),
+                                    publicRoutes(
+                                            LikesApi.routes(likes, rates, cors, settings.batchesMax()),
+                                            likes,
+                                            live,
+                                            events,
+                                            backend.events()),
                                     neighbours.map(NodeHttp::developmentRoutes).orElse(List.of()))),
                             rates.gate(),
                             rates.users(auth.credentials()),
@@ -214,8 +227,9 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /** The public port's table. A test compares it with {@code openapi.yaml}. */
-    static List<RouteSpec> publicRoutes(Services likes, LiveApi live, EventHub events, EventLog log, int batchesMax) {
-        List<RouteSpec> routes = new ArrayList<>(LikesApi.routes(likes, batchesMax));
+    static List<RouteSpec> publicRoutes(
+            List<RouteSpec> ofLikes, Services likes, LiveApi live, EventHub events, EventLog log) {
+        List<RouteSpec> routes = new ArrayList<>(ofLikes);
         routes.addAll(live.routes());
         routes.add(EventsRoute.spec(events, log, likes));
         routes.add(StaticResource.OPEN_API);

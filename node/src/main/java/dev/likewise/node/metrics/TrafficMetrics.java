@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import dev.likewise.node.http.server.HttpCounters.VisitorEvent;
 import java.util.List;
 
 /** Metrics of clients: taps, refusals, live counts, caches and hot posts. */
@@ -69,6 +70,11 @@ final class TrafficMetrics {
                 "likewise_tokens_refused_total", "Requests and messages that were refused for their token, by reason.");
         for (TokenFault fault : TokenFault.values()) {
             refused.is(counters.refused().get(fault), "reason", fault.label());
+        }
+        MetricWriter.Counter visitors =
+                out.counter("likewise_visitors_total", "What happened to visitors without accounts, by event.");
+        for (VisitorEvent event : VisitorEvent.values()) {
+            visitors.is(counters.visitors().get(event), "event", event.label());
         }
     }
 

@@ -11,6 +11,7 @@ import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.config.Settings.TlsSettings;
+import dev.likewise.node.config.Settings.VisitorSettings;
 import java.util.Map;
 
 /** Writes {@code docs/configuration.md}. */
@@ -37,15 +38,16 @@ final class ConfigurationDocument {
             Clients take both forms. Where nodes and clients share an environment, set a URL for the clients, and give the node
             `--admin`, or `admin=` in its file.
 
-            By default only this machine can reach a node. Another `http` address needs `auth jwt`, another `admin` address
-            `admin-token-file`, another `gossip` address `gossip-tls-cert-file`. `--insecure` allows them without, and the log says
-            so. Secrets are given as files, so that only the files' names are printed.
+            By default only this machine can reach a node. Another `http` address needs `auth jwt` or `auth visitor`, another
+            `admin` address `admin-token-file`, another `gossip` address `gossip-tls-cert-file`. `--insecure` allows them without,
+            and the log says so. Secrets are given as files, so that only the files' names are printed.
             """;
 
     private static final Map<Class<?>, String> HEADINGS = Map.ofEntries(
             Map.entry(NodeSettings.class, "The node and its addresses"),
             Map.entry(AccessSettings.class, "Access"),
             Map.entry(JwtSettings.class, "Signed tokens"),
+            Map.entry(VisitorSettings.class, "Visitors without accounts"),
             Map.entry(TlsSettings.class, "Certificates"),
             Map.entry(EngineSettings.class, "Writing taps"),
             Map.entry(StoreSettings.class, "Memory and disk"),

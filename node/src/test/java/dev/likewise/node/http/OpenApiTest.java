@@ -6,6 +6,7 @@ import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.ClaimedCredentials;
 import dev.likewise.node.http.events.EventHub;
+import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.limit.RateSettings;
@@ -114,12 +115,15 @@ class OpenApiTest {
                 Clock.systemUTC());
         try (ReadPool pool = new ReadPool(1, 1)) {
             Services likes = Services.of(backend, new ClaimedCredentials(), LikersVisibility.USERS, pool);
-            LiveApi live = new LiveApi(
-                    new LiveHub(likes, LiveSettings.DEFAULT),
-                    new RateLimits(RateSettings.OFF, System::nanoTime),
-                    Cors.NONE);
+            RateLimits rates = new RateLimits(RateSettings.OFF, System::nanoTime);
+            LiveApi live = new LiveApi(new LiveHub(likes, LiveSettings.DEFAULT), rates, Cors.NONE);
             assertThat(documented(false))
-                    .isEqualTo(names(NodeHttp.publicRoutes(likes, live, new EventHub(100), backend.events(), 1)));
+                    .isEqualTo(names(NodeHttp.publicRoutes(
+                            LikesApi.routes(likes, rates, Cors.NONE, 1),
+                            likes,
+                            live,
+                            new EventHub(100),
+                            backend.events())));
             Set<String> admin = names(NodeHttp.adminRoutes(backend, pool));
             admin.remove("GET /openapi.yaml");
             assertThat(documented(true)).isEqualTo(admin);

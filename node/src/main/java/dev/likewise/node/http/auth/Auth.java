@@ -3,6 +3,7 @@ package dev.likewise.node.http.auth;
 import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
+import dev.likewise.node.http.auth.AuthSettings.Visitors;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
@@ -19,6 +20,11 @@ import java.util.stream.Stream;
 public final class Auth implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
+    /** Without {@code auth jwt} all checks are cheap, and one thread is enough. */
+    private static final int VISITOR_THREADS = 1;
+
+    private static final int VISITOR_QUEUE_MAX = 1_024;
+
     private final Credentials credentials;
     private final Optional<Gate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
@@ -27,8 +33,11 @@ public final class Auth implements AutoCloseable {
 
     private Auth(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
-        if (settings.jwt().isPresent()) {
-            cache = Optional.of(cache(settings.jwt().get(), clock));
+        if (settings.visitors().filter(Visitors::makesKey).isPresent()) {
+            VisitorTokens.makeKeyFile(settings.visitors().get().keyFile());
+        }
+        if (settings.jwt().isPresent() || settings.visitors().isPresent()) {
+            cache = Optional.of(cache(settings, clock));
             files.add(cache.get());
         }
         if (settings.adminTokenFile().isPresent()) {
@@ -40,11 +49,13 @@ public final class Auth implements AutoCloseable {
             adminGate = Optional.empty();
         }
         // Threads start last, so that no exception leaves one running.
-        pool = settings.jwt().map(jwt -> new BoundedThreads("likewise-auth", jwt.threads(), jwt.queueMax()));
-        credentials = cache.isPresent()
-                ? new BearerCredentials(cache.get(), pool.orElseThrow(), counters)
-                : new ClaimedCredentials();
-
+        pool = cache.map(used -> new BoundedThreads(
+                "likewise-auth",
+                settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
+                settings.jwt().map(JwtSettings::queueMax).orElse(VISITOR_QUEUE_MAX)));
+        Optional<BearerCredentials> bearer =
+                cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
+        credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
         watch = new WatchedFiles.Poller("likewise-auth-files", POLL_MILLIS, files);
     }
 
@@ -64,20 +75,24 @@ public final class Auth implements AutoCloseable {
      * @throws KeyFileException if one cannot be used
      */
     public static void requireReadable(AuthSettings settings) throws KeyFileException {
-        if (settings.jwt().isPresent()) {
-            KeySet.read(settings.jwt().get());
-        }
+        // A key that the node makes comes later, because an empty data directory must stay empty until it has a store.
+        var unused = new TokenVerifier(settings.jwt(), settings.visitors().filter(visitors -> !visitors.makesKey()));
         if (settings.adminTokenFile().isPresent()) {
             AdminToken.read(settings.adminTokenFile().get());
         }
     }
 
-    private static WatchedFiles<TokenCache> cache(JwtSettings jwt, Clock clock) throws IOException {
-        List<Path> files = Stream.of(jwt.secretFile(), jwt.jwksFile())
+    private static WatchedFiles<TokenCache> cache(AuthSettings settings, Clock clock) throws IOException {
+        List<Path> files = Stream.of(
+                        settings.jwt().flatMap(JwtSettings::secretFile),
+                        settings.jwt().flatMap(JwtSettings::jwksFile),
+                        settings.visitors().map(Visitors::keyFile))
                 .flatMap(Optional::stream)
                 .toList();
-
-        return new WatchedFiles<>(files, () -> new TokenCache(new TokenVerifier(jwt), clock, Ticker.systemTicker()));
+        return new WatchedFiles<>(
+                files,
+                () -> new TokenCache(
+                        new TokenVerifier(settings.jwt(), settings.visitors()), clock, Ticker.systemTicker()));
     }
 
     /** Identifies the callers of the public port. */

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -28,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code auth jwt}: identifies callers by signed bearer tokens (RFC 6750). A cached token is answered at once. Other
- * tokens are verified on separate threads, so the event loop never waits.
+ * {@code auth jwt} and {@code auth visitor}: identifies callers by signed bearer tokens (RFC 6750). A cached token is
+ * answered at once. Other tokens are verified on separate threads, so the event loop never waits.
  *
  * <p>Requests with the same token keep their order: an unlike must not overtake a like that waits for its signature
  * check. So a request that arrives during the check waits too.
@@ -140,6 +141,11 @@ public final class BearerCredentials implements Credentials {
             SafeLog.error(LOG, "A token could not be checked", e);
             return new Verdict(null, RejectedToken.temporary(null, "the token cannot be checked"));
         }
+    }
+
+    @Override
+    public Optional<VisitorTokens> visitors() {
+        return cache.current().visitors();
     }
 
     @Override

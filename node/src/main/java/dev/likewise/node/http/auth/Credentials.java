@@ -4,7 +4,9 @@ import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Identifies callers, and refuses callers that lack a user or a scope. Safe for all threads; never blocks. */
@@ -16,6 +18,17 @@ public interface Credentials extends Identification {
      * @throws ProblemException if the token is refused at once, or this node uses no tokens
      */
     void identify(String token, Awaiting asker, Consumer<Caller> next);
+
+    /** The current keys of visitors; empty without {@code auth visitor}. */
+    Optional<VisitorTokens> visitors();
+
+    /** @throws ProblemException 404 without {@code auth visitor} */
+    default VisitorTokens requireVisitors() {
+        return visitors()
+                .orElseThrow(() -> new ProblemException(
+                        ProblemType.NOT_FOUND,
+                        "this node has no visitors (expected: a node with auth visitor, or auth jwt,visitor)"));
+    }
 
     /** Whether the request's head lacks the credentials that this node asks for. */
     boolean areMissing(Request request);
@@ -37,7 +50,22 @@ public interface Credentials extends Identification {
     }
 
     /**
-     * Checks that the caller has a scope. Only {@code auth jwt} has callers that lack one.
+     * The user of a request that needs an account. Everybody can become a visitor, so a visitor is not enough.
+     *
+     * @throws ProblemException as {@link #requireUser}; 403 for a visitor
+     */
+    default String requireAccount(Request request) {
+        String user = requireUser(request);
+        if (VisitorTokens.isVisitor(user)) {
+            throw new ProblemException(
+                            ProblemType.INSUFFICIENT_SCOPE, "the user is a visitor (expected: a user with an account)")
+                    .with("WWW-Authenticate", "Bearer error=\"insufficient_scope\"");
+        }
+        return user;
+    }
+
+    /**
+     * Checks that the caller has a scope. Only callers with a token can lack one.
      *
      * @throws ProblemException 401 for an anonymous caller, 403 for a user without the scope
      */

@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Caches the results of token checks for one set of keys. New keys get a new, empty cache. Safe for all threads.
@@ -92,6 +93,11 @@ final class TokenCache {
         }
     }
 
+    /** The keys of visitors that this cache goes with. */
+    Optional<VisitorTokens> visitors() {
+        return verifier.visitors();
+    }
+
     private static int bytes(TokenDigest digest, VerifiedToken verified) {
         Caller caller = verified.caller();
         int bytes = ENTRY_BYTES + 2 * caller.user().length();
@@ -117,7 +123,7 @@ final class TokenCache {
             return new TokenDigest(hash.getLong(), hash.getLong(), hash.getLong(), hash.getLong());
         }
 
-        private static MessageDigest sha256() {
+        static MessageDigest sha256() {
             try {
                 return MessageDigest.getInstance("SHA-256");
             } catch (NoSuchAlgorithmException e) {

@@ -35,22 +35,40 @@ final class TokenVerifier {
     /** The year 33658. A larger date is in milliseconds, or is nonsense. */
     private static final double SECONDS_MAX = 1e12;
 
+    /** {@code null} if this node knows no accounts. */
     private final KeySet keys;
 
+    private final Optional<VisitorTokens> visitors;
     private final Optional<String> issuer;
     private final Optional<String> audience;
     private final long leewayMillis;
 
-    /** Reads the key files. Blocks. */
+    /** A verifier for accounts only. Reads the key files. Blocks. */
     TokenVerifier(JwtSettings settings) throws KeyFileException {
-        this.keys = KeySet.read(settings);
-        this.issuer = settings.issuer();
-        this.audience = settings.audience();
-        this.leewayMillis = settings.leewayMillis();
+        this(Optional.of(settings), Optional.empty());
+    }
+
+    /** Reads the key files. Blocks. */
+    TokenVerifier(Optional<JwtSettings> accounts, Optional<AuthSettings.Visitors> visitors) throws KeyFileException {
+        this.keys = accounts.isPresent() ? KeySet.read(accounts.get()) : null;
+        this.visitors = visitors.isPresent() ? Optional.of(new VisitorTokens(visitors.get())) : Optional.empty();
+        this.issuer = accounts.flatMap(JwtSettings::issuer);
+        this.audience = accounts.flatMap(JwtSettings::audience);
+        this.leewayMillis = accounts.map(JwtSettings::leewayMillis).orElse(0L);
+    }
+
+    Optional<VisitorTokens> visitors() {
+        return visitors;
     }
 
     /** Checks everything except the current time. Takes from microseconds to tens of milliseconds. */
     VerifiedToken verify(String token) throws RejectedToken {
+        if (visitors.isPresent() && VisitorTokens.isToken(token)) {
+            return new VerifiedToken(visitors.get().verify(token), Long.MIN_VALUE);
+        }
+        if (keys == null) {
+            throw RejectedToken.of("this node takes only tokens of visitors; accounts need auth jwt,visitor");
+        }
         if (!isCanonical(token)) {
             throw RejectedToken.of("the token is not three parts of base64url");
         }
@@ -66,7 +84,7 @@ final class TokenVerifier {
      * Whether the token is three parts of base64url (RFC 7515, 7.1). Nimbus decodes leniently, but a token must have
      * only one spelling.
      */
-    private static boolean isCanonical(String token) {
+    static boolean isCanonical(String token) {
         String[] parts = token.split("\\.", 4);
         return parts.length == 3 && Arrays.stream(parts).allMatch(TokenVerifier::isCanonicalPart);
     }
@@ -146,6 +164,9 @@ final class TokenVerifier {
     private static String user(Object subject) throws RejectedToken {
         if (!(subject instanceof String user)) {
             throw RejectedToken.of("the token names no user in sub");
+        }
+        if (VisitorTokens.isVisitor(user)) {
+            throw RejectedToken.of("the sub of the token is reserved for visitors");
         }
         try {
             return Ids.check("sub", user);

@@ -1,11 +1,15 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +40,29 @@ public final class KeyedLock<K> {
         });
         if (free[0]) {
             work.accept(() -> release(key));
+        }
+    }
+
+    /** Does the work of a request as soon as the key is free. The response releases the key. The work may throw. */
+    void acquire(K key, Responder responder, Consumer<Responder> work) {
+        acquire(key, release -> {
+            Responder releasing = new Releasing(responder, release, new AtomicBoolean());
+            releasing.guard(() -> work.accept(releasing));
+        });
+    }
+
+    private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
+        @Override
+        public Executor executor() {
+            return responder.executor();
+        }
+
+        @Override
+        public void respond(Response response) {
+            responder.respond(response);
+            if (released.compareAndSet(false, true)) {
+                release.run();
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
+import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
 import dev.likewise.node.http.server.ProblemException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads what users are shown: counts, likes, first likers, authors, and whether a count is hidden.
@@ -154,6 +156,19 @@ public final class LikeReader {
         return disk().members(subject, after, max);
     }
 
+    /** As {@link #members}, without visitors. It jumps over all visitors at once, however many there are. */
+    List<PresentMember> namedLikers(Subject post, String after, int max) {
+        List<PresentMember> page = members(post, after, max);
+        List<PresentMember> named = page.stream()
+                .takeWhile(liker -> !VisitorTokens.isVisitor(liker.member()))
+                .toList();
+        if (named.size() == page.size()) {
+            return page;
+        }
+        return Stream.concat(named.stream(), members(post, VisitorTokens.LAST_ID, max - named.size()).stream())
+                .toList();
+    }
+
     /** See {@link Reads#likesOf}. */
     List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
         return disk().likesOf(user, after, max);
@@ -178,7 +193,7 @@ public final class LikeReader {
             return cached.likers();
         }
         // The caller read the columns first, so the cached likers are never older than their columns.
-        List<String> likers = members(post, "", SAMPLE_SIZE).stream()
+        List<String> likers = namedLikers(post, "", SAMPLE_SIZE).stream()
                 .map(PresentMember::member)
                 .toList();
         sampleCounters.count(false);

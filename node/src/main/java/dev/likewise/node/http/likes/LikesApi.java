@@ -1,6 +1,8 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.http.limit.RateLimits;
+import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
@@ -26,7 +28,7 @@ public final class LikesApi {
     private LikesApi() {}
 
     /** All routes, in the order of the documentation. */
-    public static List<RouteSpec> routes(Services services, int batchesMax) {
+    public static List<RouteSpec> routes(Services services, RateLimits rates, Cors cors, int batchesMax) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
         CountRoutes counts = new CountRoutes(services);
@@ -56,6 +58,8 @@ public final class LikesApi {
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/posts/{post}/settings", settings::changePost),
                 onceJoined(view, RouteSpec.get("/v1/me/settings", settings::ofViewer)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::changeViewer),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, rates, cors)),
+                onceJoined(view, RouteSpec.changeWithBody(HttpMethod.POST, "/v1/me/adopt", new AdoptRoute(services))),
                 RouteSpec.get("/v1/regions", inspect::regions),
                 RouteSpec.get("/v1/ping", Media.NONE, LikesApi::ping));
     }

@@ -37,13 +37,13 @@ final class ListRoutes {
         this.cursors = new Cursor(services.view().cluster());
     }
 
-    /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id. */
+    /** {@code GET /v1/posts/{post}/likers}: the likers of a post, ordered by user id, without visitors. */
     void likers(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
         int limit = Cursor.limit(request, LIMIT_DEFAULT);
         switch (services.likersVisibility()) {
             case SCOPE -> services.credentials().requireScope(request, LikersVisibility.SCOPE_NAME);
-            case USERS -> services.credentials().requireUser(request);
+            case USERS -> services.credentials().requireAccount(request);
             case EVERYONE -> {}
         }
         String viewer = request.caller().user();
@@ -51,11 +51,11 @@ final class ListRoutes {
         String after = cursors.of(request, list, Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
             if (!reader.isHidden(post.id(), viewer)) {
-                return likersPage(list, reader.members(post, after, limit + 1), limit);
+                return likersPage(list, reader.namedLikers(post, after, limit + 1), limit);
             }
             // A complete list would reveal the hidden count, and so would a short sample.
             int size = LikeReader.SAMPLE_SIZE;
-            List<PresentMember> sample = reader.members(post, "", size);
+            List<PresentMember> sample = reader.namedLikers(post, "", size);
             return likersPage(list, sample.size() < size ? List.of() : sample, size);
         });
     }

@@ -6,8 +6,10 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -21,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code /v1/posts/{post}/settings}: a post's author, and whether its count is hidden. {@code /v1/me/settings}: whether
@@ -54,14 +55,17 @@ final class SettingsRoutes {
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(AUTHOR, HIDE_COUNT));
         Optional<String> author = body.idOrNull(AUTHOR);
+        if (author.filter(VisitorTokens::isVisitor).isPresent()) {
+            throw ProblemException.field(
+                    AUTHOR, "author: a visitor, whose id must not be public (expected: an account)");
+        }
         body.require(HIDE_COUNT);
         boolean hide = body.flag(HIDE_COUNT, false);
         // Without the lock, two requests could each remove the other's author.
-        locks.acquire(post, release -> {
-            Responder releasing = new Releasing(responder, release, new AtomicBoolean());
+        locks.acquire(post, responder, releasing -> {
             Runnable change = () -> write(
                     postChanges(request, post, author, hide).iterator(), releasing, postAnswer(post, author, hide));
-            releasing.guard(() -> services.pool().run(releasing, change));
+            services.pool().run(releasing, change);
         });
     }
 
@@ -153,21 +157,5 @@ final class SettingsRoutes {
                 responder.respond(TapService.unknown(reason).response());
             }
         });
-    }
-
-    /** Releases the lock of a post after the response. */
-    private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
-        @Override
-        public Executor executor() {
-            return responder.executor();
-        }
-
-        @Override
-        public void respond(Response response) {
-            responder.respond(response);
-            if (released.compareAndSet(false, true)) {
-                release.run();
-            }
-        }
     }
 }

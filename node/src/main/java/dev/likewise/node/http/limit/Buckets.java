@@ -32,11 +32,14 @@ final class Buckets<K> {
      * @param nanos a monotonic clock
      */
     Buckets(String whose, Rate rate, int bucketsMax, LongSupplier nanos) {
+        this(whose, rate.perSecond(), Duration.ofSeconds(1), rate.burst(), bucketsMax, nanos);
+    }
+
+    /** Buckets that hold {@code burst} tokens, and get {@code tokens} more in each period. */
+    Buckets(String whose, int tokens, Duration period, int burst, int bucketsMax, LongSupplier nanos) {
         this.whose = whose;
-        this.bandwidth = Bandwidth.builder()
-                .capacity(rate.burst())
-                .refillGreedy(rate.perSecond(), Duration.ofSeconds(1))
-                .build();
+        this.bandwidth =
+                Bandwidth.builder().capacity(burst).refillGreedy(tokens, period).build();
         this.meter = new TimeMeter() {
             @Override
             public long currentTimeNanos() {
@@ -50,14 +53,10 @@ final class Buckets<K> {
         };
         this.cache = Caffeine.newBuilder()
                 .maximumSize(bucketsMax)
-                .expireAfterAccess(untilFull(rate))
+                .expireAfterAccess(period.multipliedBy(1L + burst / tokens))
                 .ticker(nanos::getAsLong)
                 .executor(Runnable::run)
                 .build();
-    }
-
-    private static Duration untilFull(Rate rate) {
-        return Duration.ofSeconds(1 + rate.burst() / rate.perSecond());
     }
 
     /**

@@ -86,5 +86,10 @@ final class ClientAddress {
             ByteBuffer buffer = ByteBuffer.wrap(bytes);
             return new Network(six, six ? buffer.getLong() : buffer.getInt());
         }
+
+        /** The /24 or /48 around this client. One tenant of a provider often has all of it. */
+        Network wider() {
+            return new Network(six, bits & (six ? -1L << 16 : -1L << 8));
+        }
     }
 }

@@ -6,7 +6,9 @@ import dev.likewise.node.http.limit.ClientAddress.Network;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.HeaderNames;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
@@ -20,6 +22,7 @@ import java.util.function.LongSupplier;
 public final class RateLimits {
     private final Optional<AddressGate> addresses;
     private final Optional<Buckets<String>> users;
+    private final Optional<NewVisitors> visitors;
 
     /** @param nanos a monotonic clock */
     public RateLimits(RateSettings settings, LongSupplier nanos) {
@@ -27,6 +30,7 @@ public final class RateLimits {
         users = settings.user().isOn()
                 ? Optional.of(new Buckets<>("user", settings.user(), settings.bucketsMax(), nanos))
                 : Optional.empty();
+        visitors = settings.visitorsPerHour() > 0 ? Optional.of(new NewVisitors(settings, nanos)) : Optional.empty();
     }
 
     /** The limit by address. */
@@ -61,9 +65,18 @@ public final class RateLimits {
         users.ifPresent(buckets -> buckets.take(user));
     }
 
+    /**
+     * Counts one new visitor of a request's client.
+     *
+     * @throws ProblemException 429 if the address or its network has too many
+     */
+    public void countNewVisitor(Request request) {
+        visitors.ifPresent(limit -> limit.take(request));
+    }
+
     /** What an operator should change about limits, in a sentence; empty if nothing. */
     public Optional<String> hint() {
-        return addresses.flatMap(AddressGate::hint);
+        return addresses.flatMap(AddressGate::hint).or(() -> visitors.map(limit -> limit.hint));
     }
 
     /**
@@ -74,6 +87,68 @@ public final class RateLimits {
     public void callAgain(Request opened) {
         gate().arrive(opened.client(), opened.headers());
         take(opened);
+    }
+
+    /** Limits new visitors by address, and by the network around it. */
+    private static final class NewVisitors {
+        /** A network may have as many new visitors as this many addresses. */
+        private static final int ADDRESSES_A_NETWORK = 4;
+
+        private static final Duration HOUR = Duration.ofHours(1);
+
+        private final ClientAddress addresses;
+        private final Buckets<Network> byAddress;
+        private final Buckets<Network> byNetwork;
+
+        /** {@code null} while there is no advice. */
+        private volatile String hint;
+
+        NewVisitors(RateSettings settings, LongSupplier nanos) {
+            int rate = settings.visitorsPerHour();
+            int burst = settings.visitorsBurst();
+            addresses = new ClientAddress(settings.trustedProxies());
+            byAddress = new Buckets<>("address", rate, HOUR, burst, settings.bucketsMax(), nanos);
+            byNetwork = new Buckets<>(
+                    "network",
+                    rate * ADDRESSES_A_NETWORK,
+                    HOUR,
+                    burst * ADDRESSES_A_NETWORK,
+                    settings.bucketsMax(),
+                    nanos);
+        }
+
+        void take(Request request) {
+            InetAddress address = addresses.of(request.client(), request.headers());
+            Network client = Network.of(address);
+            // The address comes first, so that one refused address cannot use up the visitors of its neighbours.
+            int seconds = byAddress.tryTake(client);
+            if (seconds > 0) {
+                noteProxy(request, address);
+                throw tooMany("address", seconds);
+            }
+            seconds = byNetwork.tryTake(client.wider());
+            if (seconds > 0) {
+                throw tooMany("network", seconds);
+            }
+        }
+
+        /** Only a private address counts as a sign of a proxy. Else any stranger could raise the warning. */
+        private void noteProxy(Request request, InetAddress address) {
+            if (address.equals(request.client()) && (address.isLoopbackAddress() || address.isSiteLocalAddress())) {
+                hint = "new visitors from " + address.getHostAddress()
+                        + " get 429, as one address may have only so many: if that is a proxy of"
+                        + " yours, set trusted-proxies to its address, and have it send X-Forwarded-For; if they share a"
+                        + " network, raise rate-visitors";
+            }
+        }
+
+        private static ProblemException tooMany(String whose, int seconds) {
+            return new ProblemException(
+                            ProblemType.TOO_MANY_REQUESTS,
+                            "too many new visitors of this " + whose + " (expected: a browser keeps its token)")
+                    .retryAfter(seconds)
+                    .shed(ShedReason.VISITORS);
+        }
     }
 
     /**

@@ -11,14 +11,27 @@ import java.util.List;
  * @param address for one IPv4 address or IPv6 network
  * @param trustedProxies proxies whose {@code X-Forwarded-For} is trusted
  * @param bucketsMax the most users, and the most addresses, that are tracked
+ * @param visitorsPerHour new visitors of one address in the long run; 0 for no limit
+ * @param visitorsBurst new visitors of one address at once, after a pause
  */
-public record RateSettings(Rate user, Rate address, List<AddressBlock> trustedProxies, int bucketsMax) {
+public record RateSettings(
+        Rate user,
+        Rate address,
+        List<AddressBlock> trustedProxies,
+        int bucketsMax,
+        int visitorsPerHour,
+        int visitorsBurst) {
     /** No limits. */
     public static final RateSettings OFF = new RateSettings(Rate.OFF, Rate.OFF, List.of(), 1);
 
     public RateSettings {
         trustedProxies = List.copyOf(trustedProxies);
         Limits.requireBetween("rate-buckets-max", bucketsMax, 1, 10_000_000);
+    }
+
+    /** Without a limit for new visitors. */
+    public RateSettings(Rate user, Rate address, List<AddressBlock> trustedProxies, int bucketsMax) {
+        this(user, address, trustedProxies, bucketsMax, 0, 1);
     }
 
     /**

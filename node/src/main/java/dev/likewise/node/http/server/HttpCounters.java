@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param tokens hits and misses of the cache of checked tokens
  * @param samples hits and misses of the cache of first likers
  * @param redis clients of the Redis protocol
+ * @param visitors what happened to visitors
  */
 public record HttpCounters(
         TapCounters taps,
@@ -25,7 +26,8 @@ public record HttpCounters(
         ReasonCounters<TokenFault> refused,
         CacheCounters tokens,
         CacheCounters samples,
-        RedisCounters redis) {
+        RedisCounters redis,
+        ReasonCounters<VisitorEvent> visitors) {
     /** All counters at 0. */
     public HttpCounters() {
         this(
@@ -35,7 +37,8 @@ public record HttpCounters(
                 new ReasonCounters<>(TokenFault.class),
                 new CacheCounters(),
                 new CacheCounters(),
-                new RedisCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
+                new RedisCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()),
+                new ReasonCounters<>(VisitorEvent.class));
     }
 
     /**
@@ -75,7 +78,23 @@ public record HttpCounters(
         /** Too many clients follow the events. */
         FOLLOWERS,
         /** This user or address has sent too many requests. */
-        RATE
+        RATE,
+        /** This address or network has asked for too many new visitors. */
+        VISITORS
+    }
+
+    /** What happened to a visitor. */
+    public enum VisitorEvent implements Label {
+        /** A browser got a new identity. */
+        NEW,
+        /** A visitor got a later token. */
+        RENEWED,
+        /** A browser was asked for a proof of work. */
+        CHALLENGED,
+        /** The likes of a visitor went to an account. */
+        ADOPTED,
+        /** An account asked for the likes of a visitor that another account has adopted. */
+        TAKEN
     }
 
     /** Why a token was refused. */
@@ -94,6 +113,8 @@ public record HttpCounters(
         ISSUER,
         /** The audience is not {@code jwt-audience}. */
         AUDIENCE,
+        /** It says that it is a visitor's, but no key in {@code visitor-key-file} has signed it. */
+        VISITOR_KEY,
         /** It was sent to the admin port and is not the admin token. */
         ADMIN
     }

@@ -4,6 +4,8 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.replication.proto.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Refuses a request with a problem body (RFC 9457). It has no stack trace, because hostile clients must not be
@@ -25,6 +27,7 @@ public final class ProblemException extends RuntimeException {
     private ShedReason shed;
     private final transient List<String> headers = new ArrayList<>(2);
     private final transient List<String> members = new ArrayList<>(2);
+    private transient Map<String, Integer> numbers = Map.of();
 
     /** @param detail says what was wrong and what was expected */
     public ProblemException(ProblemType type, String detail) {
@@ -107,6 +110,13 @@ public final class ProblemException extends RuntimeException {
         return this;
     }
 
+    /** Adds a number to the problem body. {@link #toForward} leaves numbers out. */
+    public ProblemException saying(String name, int value) {
+        numbers = new TreeMap<>(numbers);
+        numbers.put(name, value);
+        return this;
+    }
+
     public ProblemType type() {
         return type;
     }
@@ -127,6 +137,7 @@ public final class ProblemException extends RuntimeException {
         for (int i = 0; i < members.size(); i += 2) {
             json.raw(',').string(members.get(i)).raw(':').string(members.get(i + 1));
         }
+        numbers.forEach((name, value) -> json.raw(',').string(name).raw(':').number(value));
         return json;
     }
 

@@ -10,6 +10,7 @@ public enum ProblemType {
     UNAUTHORIZED(401, "A valid token is needed"),
     INSUFFICIENT_SCOPE(403, "The token does not allow this"),
     FOREIGN_REQUEST(403, "Pages of this origin are not answered here"),
+    WORK_REQUIRED(403, "A new visitor has to solve a challenge"),
     NOT_FOUND(404, "There is nothing here"),
     METHOD_NOT_ALLOWED(405, "This cannot be done here"),
     NOT_ACCEPTABLE(406, "No answer in an accepted media type"),

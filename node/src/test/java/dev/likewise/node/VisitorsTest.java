@@ -1,0 +1,357 @@
+package dev.likewise.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Session;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.http.likes.SessionToken;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Visitors and their adoption, on two real regions. Each test has its own posts and accounts. */
+@Timeout(120)
+class VisitorsTest {
+    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @TempDir
+    static Path dir;
+
+    private static TestCluster cluster;
+    private static Node us;
+    private static Node eu;
+
+    private record Answer(int status, JsonNode body, String session) {
+        int adopted() {
+            assertThat(status).as("%s", body).isEqualTo(200);
+            return body.get("adopted").asInt();
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        Files.writeString(dir.resolve("jwt"), TestTokens.SECRET);
+        Files.writeString(dir.resolve("key"), "k".repeat(32));
+        Files.writeString(
+                dir.resolve("accounts"),
+                "auth=jwt,visitor\njwt-secret-file=" + dir.resolve("jwt") + "\nvisitor-key-file=" + dir.resolve("key"));
+        cluster = new TestCluster(dir);
+        us = cluster.start(config("us"));
+        eu = cluster.start(config("eu"));
+    }
+
+    private static NodeConfig config(String region) {
+        return cluster.config(region)
+                .with("found", "true")
+                .with("config", dir.resolve("accounts").toString())
+                .with("rate-user", "0")
+                .with("rate-address", "0");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void heal() {
+        us.faults().orElseThrow().healLink("eu");
+    }
+
+    private static void cut() {
+        cluster.awaitConverged();
+        us.faults().orElseThrow().putLinkFault("eu", CUT);
+    }
+
+    private static Answer call(Node node, String method, String path, String token, Map<String, ?> body) {
+        try {
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path))
+                    .header("Content-Type", "application/json")
+                    .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+            if (!token.isEmpty()) {
+                request.header("Authorization", "Bearer " + token);
+            }
+            HttpResponse<String> answer = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new Answer(
+                    answer.statusCode(),
+                    JSON.readTree(answer.body()),
+                    answer.headers().firstValue("Likewise-Session").orElse(""));
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Answer get(Node node, String path, String token) {
+        return call(node, "GET", path, token, Map.of());
+    }
+
+    private static String visitor(Node node) {
+        Answer answer = call(node, "POST", "/v1/visitors", "", Map.of());
+        assertThat(answer.status()).isEqualTo(201);
+        return answer.body().get("token").asText();
+    }
+
+    private static String idOf(String token) {
+        return get(us, "/v1/me/settings", token).body().get("user").asText();
+    }
+
+    private static String account(String name) {
+        return TestTokens.forEver(name, "");
+    }
+
+    private static Answer tap(Node node, String token, String post, boolean like) {
+        Answer answer = call(node, like ? "PUT" : "DELETE", "/v1/me/likes/" + post, token, Map.of());
+        assertThat(answer.status()).as("%s", answer.body()).isIn(200, 201);
+        return answer;
+    }
+
+    private static Answer adopt(Node node, String account, String visitor) {
+        return call(node, "POST", "/v1/me/adopt", account(account), Map.of("visitor_token", visitor));
+    }
+
+    private static Answer adopt(Node node, String account, String visitor, String session, String... posts) {
+        Map<String, ?> body = Map.of("visitor_token", visitor, "visitor_session", session, "posts", List.of(posts));
+        return call(node, "POST", "/v1/me/adopt", account(account), body);
+    }
+
+    /** At rest, exactly these users like the post, and the count says so, in both regions. */
+    private void assertAtRest(String post, String... users) {
+        heal();
+        cluster.awaitConverged();
+        for (Node node : List.of(us, eu)) {
+            assertThat(node.reads().members(Subject.post(post), "", 100))
+                    .extracting(liker -> liker.member())
+                    .containsExactly(users);
+            await().atMost(Duration.ofSeconds(30)).until(() -> TestCluster.count(node, post) == users.length);
+        }
+    }
+
+    @Test
+    void aVisitorIsTheSameInEachRegionAndAfterARenewal() {
+        String token = visitor(us);
+        tap(us, token, "same", true);
+        Answer renewed = call(eu, "POST", "/v1/visitors", token, Map.of());
+        assertThat(renewed.status()).isEqualTo(200);
+        assertThat(Instant.parse(renewed.body().get("expires_at").asText()))
+                .isAfter(Instant.now().plus(Duration.ofDays(364)));
+        tap(eu, renewed.body().get("token").asText(), "same", true);
+
+        assertAtRest("same", idOf(token));
+        assertThat(idOf(visitor(us))).isNotEqualTo(idOf(token));
+    }
+
+    @Test
+    void whoKnowsTheIdOfAVisitorStillCannotActAsThatVisitor() {
+        String token = visitor(us);
+        String id = idOf(token);
+        tap(us, token, "mine", true);
+        String[] other = visitor(us).split("\\.", -1);
+        String swapped = other[0] + "." + token.split("\\.", -1)[1] + "." + other[2];
+
+        for (String forged : List.of(account(id), TestTokens.forEver(id, "likes:batch"), swapped)) {
+            assertThat(call(us, "DELETE", "/v1/me/likes/mine", forged, Map.of()).status())
+                    .isEqualTo(401);
+            assertThat(adopt(us, "thief", forged).body().get("field").asText()).isEqualTo("visitor_token");
+        }
+        assertThat(adopt(us, "thief", account("victim")).status()).isEqualTo(400);
+        assertThat(call(us, "DELETE", "/v1/me/likes/mine?user=" + id, "", Map.of())
+                        .status())
+                .isEqualTo(401);
+        assertAtRest("mine", id);
+    }
+
+    @Test
+    void aVisitorHasNoScopeAndIsNoAccount() {
+        String token = visitor(us);
+
+        for (String path : List.of("/v1/posts/p/vector", "/v1/events", "/v1/posts/p/likers")) {
+            assertThat(get(us, path, token).status()).as(path).isEqualTo(403);
+        }
+        assertThat(call(us, "POST", "/v1/me/adopt", token, Map.of("visitor_token", visitor(us)))
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void listsAndTheirCursorsLeaveVisitorsOut() {
+        List<String> accounts = List.of("anna", "~a", "~visitor;", "émile");
+        accounts.forEach(name -> tap(us, account(name), "listed", true));
+        IntStream.range(0, 5).forEach(i -> tap(us, visitor(us), "listed", true));
+
+        JsonNode count = get(us, "/v1/posts/listed/likes", "").body();
+        assertThat(count.get("count").asInt()).isEqualTo(9);
+        assertThat(count.get("sample")).map(JsonNode::asText).isEqualTo(accounts.subList(0, 3));
+        for (int limit = 1; limit <= 5; limit++) {
+            List<String> listed = new ArrayList<>();
+            String cursor = "";
+            do {
+                JsonNode page = get(us, "/v1/posts/listed/likers?limit=" + limit + "&cursor=" + cursor, account("anna"))
+                        .body();
+                listed.addAll(page.findValuesAsText("user"));
+                cursor = page.get("next_cursor").asText("");
+                assertThat(new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.ISO_8859_1))
+                        .doesNotContain("~visitor:");
+            } while (!cursor.isEmpty());
+            assertThat(listed).isEqualTo(accounts);
+        }
+    }
+
+    @Test
+    void likesGoToTheAccountOnceAndKeepTheirTime() {
+        String token = visitor(us);
+        String version = tap(us, token, "only", true).body().get("version").asText();
+        tap(us, token, "both", true);
+        tap(us, account("ada"), "both", true);
+        tap(us, token, "gone", true);
+        tap(us, token, "gone", false);
+        cut();
+
+        Answer first = adopt(us, "ada", token);
+
+        assertThat(first.body().toString()).isEqualTo("{\"adopted\":2,\"more\":false}");
+        assertThat(SessionToken.decode("session", first.session(), "ada")
+                        .tapOn("only")
+                        .liked())
+                .isTrue();
+        assertThat(get(us, "/v1/me/likes/only", account("ada"))
+                        .body()
+                        .get("version")
+                        .asText())
+                .isEqualTo(version);
+        assertThat(adopt(us, "ada", token).adopted()).isZero();
+        assertAtRest("only", "ada");
+        assertAtRest("both", "ada");
+        assertAtRest("gone");
+    }
+
+    @Test
+    void anAdoptionInACutOffRegionDoesNotUndoAnUnlike() {
+        String token = visitor(us);
+        tap(us, token, "kept", true);
+        tap(us, token, "regretted", true);
+        cut();
+
+        assertThat(adopt(us, "bea", token).adopted()).isEqualTo(2);
+        tap(us, account("bea"), "regretted", false);
+        assertThat(adopt(eu, "bea", token).adopted()).isEqualTo(2);
+
+        assertAtRest("kept", "bea");
+        assertAtRest("regretted");
+    }
+
+    @Test
+    void ofManyAccountsAtOnceOnlyOneGetsTheLikesAndNoOtherOneLater() {
+        String token = visitor(us);
+        tap(us, token, "wanted", true);
+
+        List<CompletableFuture<Integer>> tries = IntStream.range(0, 8)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> adopt(us, "ring" + i, token).adopted(), task -> new Thread(task).start()))
+                .toList();
+        List<Integer> adopted = tries.stream().map(CompletableFuture::join).toList();
+
+        assertThat(adopted).containsOnlyOnce(1);
+        String winner = "ring" + adopted.indexOf(1);
+        tap(us, token, "wanted", true);
+        cluster.awaitConverged();
+        assertThat(adopt(eu, "late", token).adopted()).isZero();
+        assertThat(adopt(eu, winner, token).adopted()).isEqualTo(1);
+        assertAtRest("wanted", winner);
+    }
+
+    @Test
+    void theSessionBringsTapsThatHaveNotArrived() {
+        String token = visitor(us);
+        tap(us, token, "taken-back", true);
+        cut();
+        String liked = tap(us, token, "on-its-way", true).session();
+        String unliked = tap(us, token, "taken-back", false).session();
+
+        assertThat(adopt(eu, "cleo", token, unliked, "taken-back").adopted()).isZero();
+        assertThat(adopt(eu, "cleo", token, liked, "on-its-way", "never-liked").adopted())
+                .isEqualTo(1);
+        assertThat(adopt(eu, "cleo", token, liked, "on-its-way").adopted()).isZero();
+
+        assertAtRest("on-its-way", "cleo");
+        assertAtRest("taken-back");
+        assertAtRest("never-liked");
+    }
+
+    @Test
+    void anOldOrDamagedSessionBringsNothing() {
+        String token = visitor(us);
+        long micros = TimeUnit.MILLISECONDS.toMicros(
+                Instant.now().minus(Duration.ofHours(25)).toEpochMilli());
+        Session old =
+                Session.EMPTY.after(new Session.Tap(SubjectHash.of("old"), HybridTimestamp.ofMicros(micros), true));
+
+        assertThat(adopt(us, "dora", token, SessionToken.encode(idOf(token), old), "old")
+                        .adopted())
+                .isZero();
+        assertThat(adopt(us, "dora", token, "damaged", "old").adopted()).isZero();
+    }
+
+    @Test
+    void aLongListMovesInPages() throws Exception {
+        String token = visitor(us);
+        String id = idOf(token);
+        TestCluster.await(IntStream.range(0, 250)
+                .mapToObj(i -> TestCluster.tap(us, "long" + i, id, true))
+                .toList());
+
+        assertThat(adopt(us, "eve", token).body().toString()).isEqualTo("{\"adopted\":200,\"more\":true}");
+        assertThat(adopt(us, "eve", token).body().toString()).isEqualTo("{\"adopted\":50,\"more\":false}");
+        assertThat(get(us, "/v1/me/likes?limit=1000", account("eve")).body().get("likes"))
+                .hasSize(250);
+        assertThat(get(us, "/v1/me/likes", token).body().get("likes")).isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutPeersMakesItsKeyAndKeepsIt(@TempDir Path home) throws Exception {
+        try (TestCluster blog = new TestCluster(home)) {
+            NodeConfig config = blog.config("us").with("found", "true").with("auth", "visitor");
+            String token = visitor(blog.start(config));
+            blog.stop("us");
+            Node again = blog.start(config);
+
+            tap(again, token, "p", true);
+            assertThat(Files.getPosixFilePermissions(config.data().resolve("visitor.key")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            assertThat(get(again, "/v1/me/likes", account("anna")).status()).isEqualTo(401);
+            assertThat(get(us, "/v1/me/likes", token).status()).isEqualTo(401);
+        }
+    }
+}

@@ -11,10 +11,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who watches a count in one region sees what is tapped in another, and after a cut what both come to. */
@@ -51,6 +55,55 @@ class LiveRegionsTest {
         } while (seen.get(seen.size() - 1) != wanted);
         // Likes only were made, each by another user: a count that goes down would be one that never was.
         assertThat(seen).isSorted();
+    }
+
+    private static Node withLongTick(TestCluster cluster, String region) {
+        // Links beat as rarely as by default, so that a heartbeat cannot be what carries a record.
+        return cluster.start(cluster.config(region)
+                .with("found", "true")
+                .with("live-tick", "1min")
+                .with("link-timeout", "5s")
+                .with("heartbeat", "1s"));
+    }
+
+    /** For each of some quiet posts: the milliseconds from a tap in one region to its count in another. Sorted. */
+    private long[] firstChanges(int posts, long delayMillis) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = withLongTick(cluster, "us");
+            Node eu = withLongTick(cluster, "eu");
+            us.faults()
+                    .orElseThrow()
+                    .putLinkFault("eu", new LinkFault(LinkFault.Direction.OUT, false, delayMillis, 0, 0, 0, 0));
+            long[] millis = new long[posts];
+            for (int post = 0; post < posts; post++) {
+                Iterator<Long> watcher = watch(eu, "p" + post);
+                assertThat(watcher.next()).isZero();
+                long begun = System.nanoTime();
+                tap(us, "p" + post, "u1", true).get();
+                await(watcher, 1);
+                millis[post] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            }
+            Arrays.sort(millis);
+            return millis;
+        }
+    }
+
+    /** By the tick, a watcher would wait half a minute on average. */
+    @Test
+    void theFirstChangeReachesAnotherRegionWithoutTheTick() throws Exception {
+        assertThat(LongStream.of(firstChanges(10, 0)).sum()).isLessThan(30_000);
+    }
+
+    /** Needs a quiet machine, so it runs only with {@code -Dmeasure=true}. */
+    @Test
+    @EnabledIfSystemProperty(named = "measure", matches = "true")
+    void measureTheFirstChangeAcrossRegions() throws Exception {
+        long delay = 40;
+        long[] millis = firstChanges(500, delay);
+        System.out.printf(
+                "first change over a link of %d ms, %d posts: p50 %d ms, p99 %d ms, max %d ms%n",
+                delay, millis.length, millis[249], millis[494], millis[499]);
+        assertThat(millis[494]).isLessThanOrEqualTo(delay + 100);
     }
 
     @Test

@@ -68,7 +68,10 @@ public interface Reads {
         /** The count of a subject may have changed. A read after this call sees the change. */
         void changed(Subject subject);
 
-        /** A like, or another choice of a user, was made or taken back. Called before {@link #changed(Subject)}. */
+        /**
+         * A like, or another choice of a user, was made or taken back. A read after this call sees the new count. Called
+         * before {@link #changed(Subject)}.
+         */
         void changed(RegisterKey key, boolean present);
 
         /** The count of any subject may have changed. */

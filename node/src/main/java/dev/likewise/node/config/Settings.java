@@ -740,7 +740,8 @@ public record Settings(
                     name = "live-tick",
                     value = "1s",
                     range = "100ms to 1min",
-                    help = "The shortest time between two pushed counts of one post.")
+                    help = "How often a client gets the count of a post that keeps changing. The first change of a"
+                            + " quiet post goes out at once.")
             long tickMillis,
 
             @Setting(

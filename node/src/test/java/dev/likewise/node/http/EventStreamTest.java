@@ -60,7 +60,8 @@ class EventStreamTest {
             }
             int events = watcher.until(100_000);
             long ticks = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) / TICK_MILLIS;
-            assertThat(events).isBetween(1, (int) ticks + 1);
+            // One more for the first change, which comes at once.
+            assertThat(events).isBetween(1, (int) ticks + 2);
         }
     }
 

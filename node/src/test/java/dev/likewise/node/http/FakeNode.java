@@ -86,6 +86,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             (pending, completion) -> pending.executor().execute(completion);
     final AtomicInteger refusedTaps = new AtomicInteger();
     volatile Accepted accepted = Accepted.TAKEN;
+    final AtomicInteger memberScans = new AtomicInteger();
     volatile boolean clockWrong;
     volatile boolean busy;
     volatile boolean failing;
@@ -159,12 +160,14 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         int d = (tap.present() ? 1 : 0) - (old.present() ? 1 : 0);
         Register register = CountingRule.tap(old, tap.present(), new Stamp(time, SELF));
         registers.put(tap.key(), register);
+
+        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
+        PnVector after = before.with(SELF, before.column(SELF).plus(d));
+        columns.put(tap.key().subject(), after);
         if (d != 0) {
             watch.changed(tap.key(), tap.present());
         }
-        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
-        PnVector after = before.with(SELF, before.column(SELF).plus(d));
-        show(tap.key().subject(), after);
+        watch.changed(tap.key().subject());
         return new TapResult(d == 0 ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED, register, old, after);
     }
 
@@ -183,9 +186,11 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         RegisterKey key = RegisterKey.like(post, user);
         registers.put(
                 key, new Register(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
-        watch.changed(key, present);
+
         PnVector before = columns.getOrDefault(key.subject(), PnVector.EMPTY);
-        show(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
+        columns.put(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
+        watch.changed(key, present);
+        watch.changed(key.subject());
     }
 
     /** The other region's column of a post, as it stands. */
@@ -263,6 +268,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     @Override
     public synchronized List<PresentMember> members(Subject subject, String after, int max) {
         failIfTold();
+        memberScans.incrementAndGet();
         return registers.entrySet().stream()
                 .filter(register -> register.getKey().subject().equals(subject)
                         && register.getValue().present())

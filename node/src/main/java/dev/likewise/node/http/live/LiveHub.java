@@ -13,6 +13,7 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.store.StoreException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * <p>A tick has several time slots, and each client belongs to the cohort of one slot. So ten thousand sockets on one
  * post are a steady load. In each slot, the ticker thread reads the changed counts that the cohort watches, and hands
  * them to the cohort's event loop.
+ *
+ * <p>Two things do not wait for a slot (ADR 0030): the first change of a quiet post, and a user's own like on its way
+ * to that user's sockets.
  */
 public final class LiveHub implements CountWatch, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveHub.class);
@@ -51,6 +56,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private static final long SLOTS_MAX = 64;
 
     private static final int RETRY_SECONDS = 5;
+
+    /** A post with more watchers always goes by the slots, because one burst to all of them would delay taps. */
+    private static final int AT_ONCE_WATCHERS_MAX = 1_000;
 
     private final Services services;
     private final LiveSettings settings;
@@ -69,18 +77,25 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final Map<String, Set<LiveSocket>> sockets = new ConcurrentHashMap<>();
 
     private final Queue<OwnLike> ownLikes = new ConcurrentLinkedQueue<>();
+
+    /** Topics that were quiet and have changed. */
+    private final Queue<LiveTopic> woken = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean atOnceScheduled = new AtomicBoolean();
+    private final long tickNanos;
     private final AtomicInteger watched = new AtomicInteger();
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-live"));
 
     /** A change of a user's like, for one of that user's sockets. */
-    private record OwnLike(LiveSocket socket, String post, boolean liked) {}
+    private record OwnLike(LiveSocket socket, LiveTopic topic, boolean liked) {}
 
     /** Call {@link #start} next. */
     public LiveHub(Services services, LiveSettings settings) {
         this.services = services;
         this.settings = settings;
         this.counters = services.counters().live();
+        this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.tickMillis());
         this.slots = (int) Math.min(SLOTS_MAX, settings.tickMillis() / SLOT_MILLIS);
     }
 
@@ -101,8 +116,16 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         // Hiding or showing a count also changes what clients see.
         if (subject.relation() == Relation.LIKE || subject.relation() == Relation.HIDES_COUNT) {
             LiveTopic topic = topics.get(subject.id());
-            if (topic != null && !mark(topic)) {
+            if (topic == null) {
+                return;
+            }
+            // The mark also serves a woken topic: if the read at once fails, the tick reads again.
+            if (!mark(topic)) {
                 counters.conflated();
+            }
+            if (topic.wake(System.nanoTime(), tickNanos) && topic.watchers.get() <= AT_ONCE_WATCHERS_MAX) {
+                woken.add(topic);
+                scheduleAtOnce();
             }
         }
     }
@@ -110,8 +133,20 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     @Override
     public void changed(RegisterKey key, boolean present) {
         Set<LiveSocket> own = sockets.get(key.member());
-        if (own != null && key.subject().relation() == Relation.LIKE) {
-            own.forEach(socket -> ownLikes.add(new OwnLike(socket, key.subject().id(), present)));
+        LiveTopic topic = own == null ? null : topics.get(key.subject().id());
+        if (topic != null && key.subject().relation() == Relation.LIKE) {
+            own.forEach(socket -> ownLikes.add(new OwnLike(socket, topic, present)));
+            scheduleAtOnce();
+        }
+    }
+
+    private void scheduleAtOnce() {
+        if (!atOnceScheduled.get() && atOnceScheduled.compareAndSet(false, true)) {
+            try {
+                ticker.execute(this::pushAtOnce);
+            } catch (RejectedExecutionException closed) {
+                // The hub closes before the writers do, and has no clients then.
+            }
         }
     }
 
@@ -179,7 +214,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         watched.incrementAndGet();
         LiveTopic topic = topics.compute(post, (id, known) -> {
             LiveTopic there = known == null ? new LiveTopic(id) : known;
-            there.watchers++;
+            there.watchers.incrementAndGet();
             return there;
         });
         topic.listeners.computeIfAbsent(cohort, first -> new HashSet<>()).add(listener);
@@ -190,7 +225,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Undoes {@link #watch}. Call on the client's event loop. */
     void leave(LiveTopic topic, Cohort cohort, Viewing listener) {
         topic.listeners.computeIfPresent(cohort, (at, all) -> all.remove(listener) && all.isEmpty() ? null : all);
-        topics.computeIfPresent(topic.post(), (id, known) -> --known.watchers == 0 ? null : known);
+        topics.computeIfPresent(topic.post(), (id, known) -> known.watchers.decrementAndGet() == 0 ? null : known);
         watched.decrementAndGet();
     }
 
@@ -208,11 +243,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                     cohort.changed.add(topic);
                 }
             }
-            // A tap queues its like before it marks the post. Taking the likes after the marks, and before the counts,
-            // ensures that each like goes out with its count.
-            for (OwnLike own = ownLikes.poll(); own != null; own = ownLikes.poll()) {
-                own.socket().changed(own.post(), own.liked());
-            }
+            pushOwnLikes();
             pushSlot = (pushSlot + 1) % slots;
             Map<LiveTopic, Boolean> refreshed = new HashMap<>();
             cohorts.values()
@@ -220,6 +251,34 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                             here.get(pushSlot).deliver(topic -> refreshed.computeIfAbsent(topic, this::refresh)));
         } catch (RuntimeException e) {
             SafeLog.error(LOG, "A tick failed; the next tick pushes the changes", e);
+        }
+    }
+
+    private void pushAtOnce() {
+        atOnceScheduled.set(false);
+        try {
+            List<LiveTopic> due = new ArrayList<>();
+            for (LiveTopic topic = woken.poll(); topic != null; topic = woken.poll()) {
+                due.add(topic);
+            }
+            pushOwnLikes();
+            for (LiveTopic topic : due) {
+                if (refresh(topic)) {
+                    topic.listeners.keySet().forEach(cohort -> cohort.deliverNow(topic));
+                }
+            }
+        } catch (RuntimeException e) {
+            SafeLog.error(LOG, "A push failed; the next tick pushes the changes", e);
+        }
+    }
+
+    /**
+     * A tap queues its like before it marks the post. So call this after taking the changed topics, and before pushing
+     * them: the user then gets the like and its count in one message.
+     */
+    private void pushOwnLikes() {
+        for (OwnLike own = ownLikes.poll(); own != null; own = ownLikes.poll()) {
+            own.socket().changed(own.topic(), own.liked(), refresh(own.topic()));
         }
     }
 
@@ -260,8 +319,11 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
         private final AtomicBoolean marked = new AtomicBoolean();
         private volatile LiveCount latest;
-        /** Guarded by the hub's map of topics. */
-        private int watchers;
+        /** Changed only under the lock of the hub's map of topics. */
+        private final AtomicInteger watchers = new AtomicInteger();
+
+        /** From this {@link System#nanoTime} on, the post is quiet. Only the sync stage changes it. */
+        private volatile long quietAt = System.nanoTime();
 
         LiveTopic(String post) {
             this.post = post;
@@ -269,6 +331,16 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
         String post() {
             return post;
+        }
+
+        /**
+         * Notes a change; true if the post was quiet. A post is quiet one tick after its last push, and the push of a change
+         * that is not the first may come one tick late. So pushes at once never add up to more than one push a tick.
+         */
+        boolean wake(long nowNanos, long tickNanos) {
+            boolean quiet = nowNanos - quietAt >= 0;
+            quietAt = nowNanos + (quiet ? tickNanos : 2 * tickNanos);
+            return quiet;
         }
 
         /** The count that the ticker read last; {@code null} before the first read. Any thread. */
@@ -320,6 +392,16 @@ public final class LiveHub implements CountWatch, AutoCloseable {
                     unsent.add(topic);
                 }
             }
+            schedule();
+        }
+
+        /** Makes the event loop push a topic that was just read, outside of this cohort's slot. */
+        void deliverNow(LiveTopic topic) {
+            unsent.add(topic);
+            schedule();
+        }
+
+        private void schedule() {
             if (!unsent.isEmpty() && scheduled.compareAndSet(false, true)) {
                 loop.execute(this::push);
             }

@@ -287,9 +287,9 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         viewing.push();
     }
 
-    /** The user liked or unliked a post, on any connection or node. Any thread. */
-    void changed(String post, boolean liked) {
-        executor().execute(() -> viewing.own(post, liked));
+    /** The user liked or unliked a post, on any connection or node. Any thread; see {@link Viewing#own}. */
+    void changed(LiveHub.LiveTopic topic, boolean liked, boolean counted) {
+        executor().execute(() -> viewing.own(topic, liked, counted));
     }
 
     @Override

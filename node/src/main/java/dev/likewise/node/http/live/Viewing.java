@@ -117,11 +117,20 @@ final class Viewing {
         }
     }
 
-    /** Notes the viewer's like or unlike. It changes the count, so it goes out with the next count. */
-    void own(String post, boolean liked) {
-        Watched one = watched.get(post);
-        if (one != null) {
-            one.liked = liked;
+    /**
+     * Sends the viewer's like or unlike, with the count that it has changed.
+     *
+     * @param counted whether the topic has that count; if not, the like goes out with the next count
+     */
+    void own(LiveTopic topic, boolean liked, boolean counted) {
+        Watched one = watched.get(topic.post());
+        if (one == null) {
+            return;
+        }
+        one.liked = liked;
+        if (counted) {
+            changed(topic);
+            push();
         }
     }
 

@@ -11,7 +11,7 @@ info:
     OPTIONS. A problem (RFC 9457) can come instead of any answer. `default` stands for the problems that
     any request can meet: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
-    With `auth jwt`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
+    With `auth jwt` or `auth visitor`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
     The admin port takes the token in its `admin-token-file`, if that is set.
   license:
     name: Apache-2.0
@@ -149,6 +149,7 @@ paths:
       description: |
         `likers-visibility` decides which callers see the list: everyone, users, or tokens with the scope `likers:read`.
         If the count is hidden from the user, the list has only the first three likers, regardless of `limit`.
+        Visitors are never in the list, and do not count as users for `likers-visibility`.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/user"
@@ -523,6 +524,93 @@ paths:
           $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Unauthorized"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/visitors:
+    post:
+      operationId: visitor
+      tags: [likes]
+      summary: Become a visitor, or renew a visitor's token.
+      description: |
+        Gives a browser without an account a bearer token, see `docs/visitors.md`. A request with a valid visitor's
+        token renews that token, without a limit and without work. The answer is 404 unless `auth` has `visitor`.
+      parameters:
+        - name: Sec-Fetch-Site
+          in: header
+          description: browsers send it; unless it is `same-origin`, `cors-origins` must name the page's origin
+          schema:
+            type: string
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Work"
+      responses:
+        "200":
+          $ref: "#/components/responses/Visitor"
+        "201":
+          $ref: "#/components/responses/Visitor"
+        "403":
+          description: "`work-required`, with `challenge` and `bits`; or `foreign-request`, for a page that `cors-origins` does not name"
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/adopt:
+    post:
+      operationId: adopt
+      tags: [likes]
+      summary: Move a visitor's likes to the user's account.
+      description: |
+        Repeat the request while `more` is true, and after each 503. A repeated request does no harm. If another account
+        has adopted the visitor, `adopted` is 0. The answer is 404 unless `auth` has `visitor`.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Adoption"
+      responses:
+        "200":
+          description: the moves are durable
+          headers:
+            Likewise-Session:
+              $ref: "#/components/headers/Session"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Adopted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
         "429":
           $ref: "#/components/responses/SlowDown"
         "503":
@@ -1656,7 +1744,7 @@ components:
     Events:
       description: |
         Server-sent events, until either side ends the stream. The node first sends `retry` and the count of each post.
-        After that it sends `event: count` when a count has changed, at most once a `live-tick` for each post. Every
+        After that it sends `event: count` when a count has changed: at once for a quiet post, and then once a `live-tick`. Every
         `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`. A post whose
         count is hidden from the viewer has no events.
       headers:
@@ -1732,6 +1820,12 @@ components:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
+    Visitor:
+      description: 201 for a new visitor, 200 for a renewed token
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/VisitorToken"
     Readiness:
       description: 200 if the node is ready, else 503
       content:
@@ -1757,7 +1851,7 @@ components:
           schema:
             $ref: "#/components/schemas/DiskFault"
     Unauthorized:
-      description: under `auth jwt`, the token is missing or not valid
+      description: under `auth jwt` or `auth visitor`, the token is missing or not valid
       headers:
         WWW-Authenticate:
           $ref: "#/components/headers/Challenge"
@@ -1773,7 +1867,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Forbidden:
-      description: under `auth jwt` the token lacks a scope, which the challenge names
+      description: the token lacks a scope, which the challenge names; or it is a visitor's, and an account is needed
       headers:
         WWW-Authenticate:
           $ref: "#/components/headers/Challenge"
@@ -2395,6 +2489,7 @@ components:
             - /problems/unauthorized
             - /problems/insufficient-scope
             - /problems/foreign-request
+            - /problems/work-required
             - /problems/not-found
             - /problems/method-not-allowed
             - /problems/not-acceptable
@@ -2431,6 +2526,12 @@ components:
         field:
           description: the parameter, header or member that is wrong
           type: string
+        challenge:
+          description: with `work-required`, the text to solve
+          type: string
+        bits:
+          description: with `work-required`, how many zero bits the hash must begin with
+          type: integer
         oldest:
           description: with `events-gone`, the cursor before the oldest event that is kept and was not seen
           type: string
@@ -2514,6 +2615,52 @@ components:
           minLength: 1
           maxLength: 128
         hide_count:
+          type: boolean
+    Work:
+      type: object
+      additionalProperties: false
+      properties:
+        challenge:
+          description: from a `work-required` problem; valid for ten minutes, at any node
+          type: string
+        nonce:
+          description: any text for which the SHA-256 of the UTF-8 of `challenge + ":" + nonce` begins with `bits` zero bits
+          type: string
+    VisitorToken:
+      type: object
+      required: [token, expires_at]
+      properties:
+        token:
+          type: string
+        expires_at:
+          type: string
+          format: date-time
+    Adoption:
+      type: object
+      required: [visitor_token]
+      additionalProperties: false
+      properties:
+        visitor_token:
+          type: string
+        visitor_session:
+          description: the visitor's last `Likewise-Session`; a damaged one is ignored
+          type: string
+        posts:
+          description: >-
+            Posts that the visitor has liked lately. A like that has not reached this node yet moves too, if
+            `visitor_session` has it. Other posts are ignored.
+          type: array
+          items:
+            $ref: "#/components/schemas/Id"
+    Adopted:
+      type: object
+      required: [adopted, more]
+      properties:
+        adopted:
+          description: the likes that this request has moved, including likes that the account had already
+          type: integer
+        more:
+          description: whether the visitor has further likes
           type: boolean
     MySettingsGiven:
       type: object

@@ -221,6 +221,26 @@ class NodeConfigTest {
     }
 
     @Test
+    void visitorsNeedNoFileAloneAndOneKeyInACluster() {
+        NodeConfig blog =
+                NodeConfig.of("c", "eu", "eu-1", dir).with("auth", "visitor").with("http", "0.0.0.0:8080");
+
+        assertThat(blog.settings().visitors().perHour()).isPositive();
+        assertThat(blog.settings().access().userPerSecond()).isPositive();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> blog.with("peer", "127.0.0.1:9081"))
+                .withMessageContaining("visitor-key-file")
+                .withMessageContaining("openssl rand");
+        assertThat(blog.with("visitor-key-file", "k")
+                        .with("peer", "127.0.0.1:9081")
+                        .peers())
+                .hasSize(1);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> blog.with("auth", "none,visitor"))
+                .withMessageStartingWith("http: ");
+    }
+
+    @Test
     void underAuthNoneThereAreNoLimitsUnlessOneAsksForThem() {
         Map<String, List<String>> flags = new TreeMap<>(LEAST);
         NodeConfig none = NodeConfig.parse(flags, Map.of());

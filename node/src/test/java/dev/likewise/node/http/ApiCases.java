@@ -39,7 +39,8 @@ final class ApiCases {
 
     /** The first of each operation goes well and uses all that can be said there. */
     static Stream<ApiCase> byHand() {
-        return Stream.of(TapCases.all(), ReadCases.all(), AdminCases.all()).flatMap(cases -> cases);
+        return Stream.of(TapCases.all(), VisitorCases.all(), ReadCases.all(), AdminCases.all())
+                .flatMap(cases -> cases);
     }
 
     /** The first case of each operation, by its name. */

@@ -26,7 +26,10 @@ final class EveryCall {
                             .refused(401, "unauthorized")),
             new Rule(
                     "without the scope",
-                    op -> !isAdmin(op) && !isSocket(op) && op.statuses().contains("403"),
+                    op -> !isAdmin(op)
+                            && !isSocket(op)
+                            && !isForVisitors(op)
+                            && op.statuses().contains("403"),
                     call -> call.on(TestNodes::withTokens)
                             .with("Authorization", token("other"))
                             .refused(403, "insufficient-scope")),
@@ -97,6 +100,11 @@ final class EveryCall {
 
     private static boolean isAdmin(Operation operation) {
         return operation.isTagged("admin");
+    }
+
+    /** These ask for no scope; their 403 has other reasons. */
+    private static boolean isForVisitors(Operation operation) {
+        return List.of("/v1/visitors", "/v1/me/adopt").contains(operation.template());
     }
 
     private static boolean isGet(Operation operation) {

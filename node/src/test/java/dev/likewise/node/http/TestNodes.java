@@ -21,6 +21,8 @@ final class TestNodes {
     private static final Path SECRET = file(TestTokens.SECRET);
     private static final Path ADMIN_TOKEN = file("a-token-without-spaces");
 
+    static final Path VISITOR_KEY = file("v".repeat(32));
+
     private TestNodes() {}
 
     private static Path file(String text) {
@@ -79,6 +81,18 @@ final class TestNodes {
                 new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
         return new RunningNode(TestSettings.with(
                 new AuthSettings(Optional.of(jwt), LikersVisibility.SCOPE, Optional.empty()), timeouts));
+    }
+
+    /** That believes names, and has visitors too, as under {@code dev}. */
+    static RunningNode withVisitors() {
+        return withVisitors(VISITOR_KEY, 0, RateSettings.OFF);
+    }
+
+    static RunningNode withVisitors(Path key, int workBits, RateSettings rates) {
+        AuthSettings.Visitors visitors = new AuthSettings.Visitors(key, false, 3_600_000, workBits, true);
+        return with(
+                new AuthSettings(Optional.empty(), LikersVisibility.USERS, Optional.empty(), Optional.of(visitors)),
+                rates);
     }
 
     /** Whose admin port asks for a token. */

@@ -147,7 +147,7 @@ public final class RateLimits {
                             ProblemType.TOO_MANY_REQUESTS,
                             "too many new visitors of this " + whose + " (expected: a browser keeps its token)")
                     .retryAfter(seconds)
-                    .shed(ShedReason.VISITORS);
+                    .shed(ShedReason.RATE);
         }
     }
 

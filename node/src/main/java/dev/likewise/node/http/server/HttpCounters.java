@@ -78,9 +78,7 @@ public record HttpCounters(
         /** Too many clients follow the events. */
         FOLLOWERS,
         /** This user or address has sent too many requests. */
-        RATE,
-        /** This address or network has asked for too many new visitors. */
-        VISITORS
+        RATE
     }
 
     /** What happened to a visitor. */

@@ -1,0 +1,76 @@
+package dev.likewise.node.http;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.util.Base64URL;
+import dev.likewise.node.http.limit.RateSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.text.ParseException;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** New visitors and adoptions, as they go well and as only they can go wrong. */
+final class VisitorCases {
+    static final String VISITOR = "~visitor:one";
+    static final long IN_2099 = 4_070_908_800L;
+
+    /** Made by hand, so that a change of the format fails here: browsers keep their tokens for a year. */
+    static final String TOKEN = signed("visitor+jwt", VISITOR, IN_2099);
+
+    private VisitorCases() {}
+
+    /** Signs with {@link TestNodes#VISITOR_KEY}. */
+    static String signed(String type, String subject, long expiresSeconds) {
+        try {
+            JWSObject token = new JWSObject(
+                    JWSHeader.parse(Base64URL.encode("{\"alg\":\"HS256\",\"typ\":\"" + type + "\"}")),
+                    new Payload(Map.<String, Object>of("sub", subject, "exp", expiresSeconds)));
+            token.sign(new MACSigner(Files.readAllBytes(TestNodes.VISITOR_KEY)));
+            return token.serialize();
+        } catch (IOException | JOSEException | ParseException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    static Stream<ApiCase> all() {
+        ApiCase visit = ApiCase.of("a new visitor", "POST", "/v1/visitors", "/v1/visitors")
+                .on(TestNodes::withVisitors)
+                .with("Sec-Fetch-Site", "same-origin")
+                .sendingJson("{\"challenge\":\"c\",\"nonce\":\"1\"}")
+                .gives(201);
+        ApiCase adopt = ApiCase.of("an adoption", "POST", "/v1/me/adopt", "/v1/me/adopt?user=u1")
+                .on(TestNodes::withVisitors)
+                .after(running -> running.like("p1", VISITOR))
+                .with("X-User-Id", "u1")
+                .with("Likewise-Session", Givens.EMPTY_SESSION)
+                .sendingJson("{\"visitor_token\":\"" + TOKEN + "\",\"visitor_session\":\"\",\"posts\":[\"p1\"]}");
+        return Stream.of(
+                visit,
+                visit.named("a renewal")
+                        .with("Authorization", "Bearer " + TOKEN)
+                        .gives(200),
+                visit.named("a visitor without work")
+                        .on(() -> TestNodes.withVisitors(TestNodes.VISITOR_KEY, 8, RateSettings.OFF))
+                        .refused(403, "work-required"),
+                visit.named("a visitor of a foreign page")
+                        .with("Origin", "https://evil.example")
+                        .with("Sec-Fetch-Site", "cross-site")
+                        .refused(403, "foreign-request"),
+                visit.named("a visitor where there are none")
+                        .on(RunningNode::new)
+                        .refused(404, "not-found"),
+                adopt,
+                adopt.named("an adoption where there are no visitors")
+                        .on(RunningNode::new)
+                        .refused(404, "not-found"),
+                ApiCase.of("an adoption by a visitor", "POST", "/v1/me/adopt", "/v1/me/adopt")
+                        .on(TestNodes::withVisitors)
+                        .with("Authorization", "Bearer " + TOKEN)
+                        .sendingJson(adopt.call().body())
+                        .refused(403, "insufficient-scope"));
+    }
+}

@@ -33,8 +33,13 @@ final class CloseCalls {
             "header " + SESSION,
             "AAAA");
     /** What means nothing is passed over, or there is nothing that is wrong: its effects are in the cases by hand. */
-    private static final List<String> NEVER_WRONG =
-            List.of("header Prefer", "header If-None-Match", "header Last-Event-ID", "path peer", "path audit");
+    private static final List<String> NEVER_WRONG = List.of(
+            "header Prefer",
+            "header Sec-Fetch-Site",
+            "header If-None-Match",
+            "header Last-Event-ID",
+            "path peer",
+            "path audit");
 
     private final Bounds bounds;
 

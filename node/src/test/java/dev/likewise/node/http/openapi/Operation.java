@@ -85,6 +85,11 @@ public final class Operation {
                 .asBoolean();
     }
 
+    /** Whether the document has a body for it, required or not. */
+    boolean hasBody() {
+        return !document.at(Pointers.down(pointer, "requestBody")).isMissingNode();
+    }
+
     /** Statuses, and {@code default}. */
     public List<String> statuses() {
         return ApiDocument.names(node().path("responses"));

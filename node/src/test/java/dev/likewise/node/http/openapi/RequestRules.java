@@ -60,7 +60,7 @@ public final class RequestRules {
 
     private void body(Operation operation, Exchange.Request request, List<String> complaints) {
         Map<String, String> known = operation.bodies();
-        if (request.body().isEmpty() || known.isEmpty()) {
+        if (request.body().isEmpty() || !operation.hasBody()) {
             if (operation.needsBody()) {
                 complaints.add("a body is required by the document, not by the server");
             }

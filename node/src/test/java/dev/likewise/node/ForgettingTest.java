@@ -95,6 +95,8 @@ class ForgettingTest {
         send(eu, "PUT", "/v1/posts/p2/settings", "any", "{\"author\":\"" + USER + "\",\"hide_count\":false}");
         send(eu, "PUT", "/v1/posts/" + POST + "/settings", "any", "{\"author\":\"ann\",\"hide_count\":true}");
         DatedTaps.write(eu.taps(), List.of(new Dated(RegisterKey.base(POST), 500, HybridTimestamp.ofMicros(1))));
+        RegisterKey adoption = new RegisterKey(new Subject(Relation.ADOPTED_BY, USER), "mark");
+        DatedTaps.write(eu.taps(), List.of(new Dated(adoption, 1, HybridTimestamp.ofMicros(1))));
         cluster.awaitConverged();
         // A backup flushes, so the names are in table files too.
         for (Node node : nodes) {

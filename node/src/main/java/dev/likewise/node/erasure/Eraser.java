@@ -260,6 +260,7 @@ public final class Eraser implements Erasures, AutoCloseable {
                 forRowsOf(id, Relation.LIKE, removing);
                 forRowsOf(id, Relation.AUTHOR, removing);
                 forMembersOf(new Subject(Relation.HIDES_COUNTS, id), removing);
+                forMembersOf(new Subject(Relation.ADOPTED_BY, id), removing);
             } else {
                 forMembersOf(Subject.post(id), removing);
                 forMembersOf(new Subject(Relation.AUTHOR, id), removing);

@@ -93,7 +93,7 @@ class NodeConfigTest {
                     write-buffer-bytes | 0 | write-buffer-bytes: '0' in --write-buffer-bytes (expected: a size from 1MiB to 1024GiB)
                     wal-bytes | -1 | wal-bytes: '-1' in --wal-bytes (expected: a size from 1MiB to 1024GiB)
                     found | yes | found: 'yes' in --found (expected: true or false)
-                    auth | basic | auth: 'basic' in --auth (expected: none or jwt)
+                    auth | basic | auth: 'basic' in --auth (expected: none or jwt or visitor or jwt,visitor or none,visitor)
                     auth | jwt | auth: jwt (expected: with jwt-secret-file or jwt-jwks-file)
                     jwt-secret-file | s | auth: none (expected: jwt, as there is a file with keys of tokens)
                     jwt-issuer | a b | jwt-issuer: 'a b' in --jwt-issuer (expected: 1 to 255 characters without spaces)
@@ -103,7 +103,7 @@ class NodeConfigTest {
                     trusted-proxies | proxy.example | trusted-proxies: 'proxy.example' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
                     trusted-proxies | 10.0.0.1/8 | trusted-proxies: '10.0.0.1/8' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
                     likers-visibility | nobody | likers-visibility: 'nobody' in --likers-visibility (expected: everyone or users or scope)
-                    http | 0.0.0.0:8080 | http: 0.0.0.0:8080 (expected: a loopback address; others need auth jwt, or --insecure)
+                    http | 0.0.0.0:8080 | http: 0.0.0.0:8080 (expected: a loopback address; others need auth jwt or auth visitor, or --insecure)
                     gossip | 0.0.0.0:9080 | gossip: 0.0.0.0:9080 (expected: a loopback address; others need gossip-tls-cert-file, or --insecure)
                     admin | 0.0.0.0:7080 | admin: 0.0.0.0:7080 (expected: a loopback address; others need admin-token-file, or --insecure)
                     admin | 127.0.0.1:8080 | admin: 127.0.0.1:8080 (expected: another port than http)
@@ -218,6 +218,26 @@ class NodeConfigTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
                 .withMessageStartingWith("gossip: ");
+    }
+
+    @Test
+    void visitorsNeedNoFileAloneAndOneKeyInACluster() {
+        NodeConfig blog =
+                NodeConfig.of("c", "eu", "eu-1", dir).with("auth", "visitor").with("http", "0.0.0.0:8080");
+
+        assertThat(blog.settings().visitors().perHour()).isPositive();
+        assertThat(blog.settings().access().userPerSecond()).isPositive();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> blog.with("peer", "127.0.0.1:9081"))
+                .withMessageContaining("visitor-key-file")
+                .withMessageContaining("openssl rand");
+        assertThat(blog.with("visitor-key-file", "k")
+                        .with("peer", "127.0.0.1:9081")
+                        .peers())
+                .hasSize(1);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> blog.with("auth", "none,visitor"))
+                .withMessageStartingWith("http: ");
     }
 
     @Test

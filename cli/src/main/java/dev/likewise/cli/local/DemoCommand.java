@@ -5,6 +5,7 @@ import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.TapAnswer;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
@@ -49,7 +50,7 @@ public final class DemoCommand extends BaseCommand {
                 LocalCluster cluster = new LocalCluster(null)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
-            cluster.start(REGIONS, 1, "127.0.0.1", false, Ports.of(0, REGIONS.size()), shell.time());
+            cluster.start(REGIONS, 1, Hosts.LOOPBACK, Ports.of(0, REGIONS.size()), shell.time());
             try (DemoPlay play = new DemoPlay(cluster.nodes(), output, shell.time(), start)) {
                 DemoVerdict verdict = play.play();
                 if (output.isJson()) {

@@ -5,6 +5,7 @@ import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
@@ -104,8 +105,16 @@ public final class DevCommand extends BaseCommand {
     String bind;
 
     @Option(
+            names = "--admin-bind",
+            paramLabel = "HOST",
+            defaultValue = "127.0.0.1",
+            description = "Where operators are served (default: 127.0.0.1). Others need --insecure. In a container,"
+                    + " the page needs it to show the regions and to cut links.")
+    String adminBind;
+
+    @Option(
             names = "--insecure",
-            description = "Allow a --bind other than loopback, although clients are not authenticated.")
+            description = "Allow a --bind or --admin-bind other than loopback, although nobody is authenticated.")
     boolean insecure;
 
     @Option(names = "--wan", description = "Delay the links between regions as between continents.")
@@ -127,7 +136,7 @@ public final class DevCommand extends BaseCommand {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
             Ports ports = Ports.of(port, regions.size() * nodesPerRegion).withRedis(redis);
-            cluster.start(regions, nodesPerRegion, bind, insecure, ports, shell.time());
+            cluster.start(regions, nodesPerRegion, new Hosts(bind, adminBind, insecure), ports, shell.time());
             if (wideArea) {
                 addWideAreaDelays(cluster.nodes());
             }

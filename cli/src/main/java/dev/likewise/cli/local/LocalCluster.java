@@ -38,13 +38,13 @@ final class LocalCluster implements AutoCloseable {
      *
      * <p>The first nodes of all regions start first. So they keep their ports when the regions grow.
      *
-     * @param bind the host for clients; admin and gossip ports always use loopback
+     * @param hosts where clients and operators are served; gossip ports always use loopback
      * @throws Failure if a node cannot start; {@link #close} then stops the others
      */
-    void start(List<String> regions, int nodesPerRegion, String bind, boolean insecure, Ports ports, Time time) {
+    void start(List<String> regions, int nodesPerRegion, Hosts hosts, Ports ports, Time time) {
         for (int number = 1; number <= nodesPerRegion; number++) {
             for (String region : regions) {
-                start(config(region, number, bind, insecure, ports));
+                start(config(region, number, hosts, ports));
             }
             nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
         }
@@ -94,7 +94,7 @@ final class LocalCluster implements AutoCloseable {
         return number == 1 ? region : region + "." + number;
     }
 
-    private synchronized NodeConfig config(String region, int number, String bind, boolean insecure, Ports ports) {
+    private synchronized NodeConfig config(String region, int number, Hosts hosts, Ports ports) {
         int k = nodes.size();
         String data = directoryName(region, number);
         String[] peers = nodes.stream().map(LocalNode::gossip).toArray(String[]::new);
@@ -103,15 +103,16 @@ final class LocalCluster implements AutoCloseable {
                             "dev", region, nodeName(region, number), directory().resolve(data))
                     .with("found", "" + (number == 1))
                     .with("chaos", "true")
-                    .with("insecure", "" + insecure)
+                    .with("insecure", "" + hosts.insecure())
                     // A page under development is served from another port.
                     .with("cors-origins", "localhost")
-                    .with("http", bind + ":" + ports.http(k))
-                    .with("admin", "127.0.0.1:" + ports.admin(k))
+                    .with("http", hosts.clients() + ":" + ports.http(k))
+                    .with("admin", hosts.operators() + ":" + ports.admin(k))
                     .with("gossip", "127.0.0.1:" + ports.gossip(k))
                     .with("backup-dir", directory().resolve(data + ".backups").toString())
                     .with("peer", peers);
-            return small(ports.redisBase() == null ? config : config.with("redis", bind + ":" + ports.redis(k)));
+            return small(
+                    ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k)));
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage(), e);
         }
@@ -197,6 +198,11 @@ final class LocalCluster implements AutoCloseable {
         Optional<String> redis() {
             return node.redisAddress().map(NodeCommand::text);
         }
+    }
+
+    /** The hosts on which the nodes listen. A node refuses a host other than loopback unless {@code insecure} is set. */
+    record Hosts(String clients, String operators, boolean insecure) {
+        static final Hosts LOOPBACK = new Hosts("127.0.0.1", "127.0.0.1", false);
     }
 
     /**

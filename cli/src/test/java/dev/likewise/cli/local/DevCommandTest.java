@@ -225,6 +225,7 @@ class DevCommandTest {
         CommandRun open = run("dev --port 0 --bind 0.0.0.0");
         assertThat(open.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(open.err()).contains("--insecure").hasLineCount(1);
+        assertThat(run("dev --port 0 --admin-bind 0.0.0.0").err()).contains("admin", "--insecure");
     }
 
     @Test

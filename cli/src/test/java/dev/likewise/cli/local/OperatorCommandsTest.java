@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
@@ -22,7 +23,7 @@ class OperatorCommandsTest {
     @Test
     void theyReadWhatRealNodesSay() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
 
@@ -58,7 +59,7 @@ class OperatorCommandsTest {
     @Test
     void explainSaysWhichTapWinsAcrossACutAndThatAllAgreeAfterIt() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             LocalNode eu = cluster.nodes().get(1);
             String[] explain = {"explain", "p1", "u1", "--url", us.http(), "--url", eu.http()};

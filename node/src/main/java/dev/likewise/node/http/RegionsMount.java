@@ -72,9 +72,9 @@ final class RegionsMount implements Mount {
         return path.startsWith(ADMIN) || ADMIN_ALONE.contains(path);
     }
 
-    /** In development the admin port is local. The public port may be open, and must not be a way around that. */
+    /** The public port may be open while the admin port is local. It must not be a way around that. */
     private static Place admin(NodeHttp servers, String path, InetAddress client) {
-        if (!client.isLoopbackAddress()) {
+        if (!client.isLoopbackAddress() && servers.adminAddress().getAddress().isLoopbackAddress()) {
             throw new ProblemException(
                     ProblemType.FOREIGN_REQUEST, "operators are served on this machine only: ask from there");
         }

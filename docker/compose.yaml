@@ -19,8 +19,8 @@ x-node: &node
     - --peer=ap-1:9080
     - --peer=ap-2:9080
   read_only: true
-  # Netty unpacks its native library here.
-  tmpfs: ["/tmp:exec,size=64m"]
+  # For Java's temporary files.
+  tmpfs: ["/tmp:size=64m"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   mem_limit: ${LIKEWISE_MEMORY:-768m}

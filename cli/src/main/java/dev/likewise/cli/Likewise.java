@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
             "  likewise vector p1 --url http://127.0.0.1:8080 --url http://127.0.0.1:8081"
         })
 final class Likewise extends BaseCommand {
-    /** A system property that the launcher sets. */
+    /** A system property that the launcher sets in a checkout. */
     static final String LAUNCHED = "likewise.launcher";
 
     @Spec
@@ -143,7 +143,7 @@ final class Likewise extends BaseCommand {
 
     /**
      * A command of another jar, for the help only. The launcher looks at the first word and starts the right jar.
-     * Without the launcher, as in the container image, there is no such command.
+     * In an installed copy there is no such command.
      */
     private record OtherJar(String name) implements Callable<Integer> {
         static CommandLine command(String name, String description) {

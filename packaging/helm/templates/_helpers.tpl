@@ -1,0 +1,101 @@
+{{/* Selects the nodes of this release. */}}
+{{- define "likewise.selector" -}}
+app.kubernetes.io/name: likewise
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "likewise.labels" -}}
+{{ include "likewise.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* POD.<this> is the name of a pod inside Kubernetes. */}}
+{{- define "likewise.podDomain" -}}
+{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* What the pods of the nodes and the pod of the test have in common. */}}
+{{- define "likewise.pod" -}}
+# Otherwise the pod gets variables named after the services, and they look like settings.
+enableServiceLinks: false
+automountServiceAccountToken: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+{{- end }}
+
+{{- define "likewise.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* The settings of a node, as a list of arguments. */}}
+{{- define "likewise.settings" -}}
+{{- $peers := .Values.peers }}
+{{- if gt (int .Values.replicas) 1 }}
+  {{- /* At most three siblings, so that a fourth pod does not restart the others. */}}
+  {{- range until (int (min .Values.replicas 3)) }}
+    {{- $peers = append $peers (printf "%s-%d.%s:9080" $.Release.Name . (include "likewise.podDomain" $)) }}
+  {{- end }}
+{{- end }}
+{{- $own := dict
+  "cluster" .Values.cluster
+  "region" (required "region is missing: name this release's region, like --set region=eu" .Values.region)
+  "name" "$(POD)"
+  "found" .Values.found
+  "peer" $peers
+  "data" "/data"
+  "http" "0.0.0.0:8080"
+  "admin" "0.0.0.0:7080"
+  "gossip" "0.0.0.0:9080"
+  "advertise-gossip" (printf "$(POD).%s:9080" (.Values.gossip.domain | default (include "likewise.podDomain" .)))
+  "admin-token-file" "/run/likewise/access/admin.token"
+  "gossip-tls-cert-file" "/run/likewise/link/tls.crt"
+  "gossip-tls-key-file" "/run/likewise/link/tls.key"
+  "gossip-tls-ca-file" "/run/likewise/link/ca.crt" }}
+{{- if .Values.backups.enabled }}
+  {{- $_ := set $own "backup-dir" "/backups" }}
+{{- end }}
+{{- if .Values.secrets.tls }}
+  {{- $_ := set $own "tls-cert-file" "/run/likewise/tls/tls.crt" }}
+  {{- $_ := set $own "tls-key-file" "/run/likewise/tls/tls.key" }}
+{{- end }}
+{{- range $name, $value := .Values.settings }}
+  {{- if hasKey $own $name }}
+    {{- fail (printf "settings.%s: the chart sets it itself, see values.yaml" $name) }}
+  {{- end }}
+  {{- $_ := set $own $name $value }}
+{{- end }}
+{{- $auth := toString $own.auth }}
+{{- if and (contains "jwt" $auth) (not (hasKey $own "jwt-secret-file")) (not (hasKey $own "jwt-jwks-file")) }}
+  {{- $_ := set $own "jwt-secret-file" "/run/likewise/access/jwt.secret" }}
+{{- end }}
+{{- if and (contains "visitor" $auth) (not (hasKey $own "visitor-key-file")) }}
+  {{- $_ := set $own "visitor-key-file" "/run/likewise/access/visitor.key" }}
+{{- end }}
+{{- range $name, $value := $own }}
+  {{- range kindIs "slice" $value | ternary $value (list $value) }}
+    {{- if not (kindIs "invalid" .) }}
+      {{- /* Without toJson, a million would become 1e+06. */}}
+- {{ printf "--%s=%s" $name (kindIs "string" . | ternary . (toJson .)) | quote }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}

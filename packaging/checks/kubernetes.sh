@@ -13,7 +13,8 @@ kubernetes_start() {
     control_plane
     runtime "$1"
     soon kubectl get --raw /readyz
-    daemon kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port=0
+    daemon kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port=0 \
+        --flex-volume-plugin-dir="$scratch/plugins"
     daemon kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port=0
     machine
     soon kubectl wait --for=condition=Ready node/machine --timeout=5s

@@ -1,11 +1,9 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.replication.replica.Input;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
@@ -22,7 +20,7 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.replication.region.Durability;
-import dev.likewise.replication.replica.LostTaps;
+import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.PresentMember;
@@ -165,7 +163,8 @@ final class AdoptRoute implements Route {
             SessionOverlay like = SessionOverlay.of(register, last);
             if (like.liked()) {
                 adopted++;
-                planLike(post, like.bySession() ? timeOf(last) : register.stamp().time());
+                planLike(
+                        post, like.bySession() ? timeOf(last) : register.stamp().time());
             }
             if (like.liked() || register.present()) {
                 unlikes.add(new Write(new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty())));

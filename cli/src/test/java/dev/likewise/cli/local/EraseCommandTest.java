@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
@@ -34,7 +35,7 @@ class EraseCommandTest {
     @BeforeAll
     static void start() {
         cluster = new LocalCluster(dir.resolve("data"));
-        cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+        cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
         us = cluster.nodes().get(0);
         eu = cluster.nodes().get(1);
     }

@@ -164,6 +164,14 @@
         </includes>
         <targetPath>dev/likewise/node/http</targetPath>
       </resource>
+      <!-- Nodes serve the file that the npm package has. -->
+      <resource>
+        <directory>../clients/web</directory>
+        <includes>
+          <include>likewise.js</include>
+        </includes>
+        <targetPath>dev/likewise/node/http</targetPath>
+      </resource>
     </resources>
     <plugins>
       <!-- The test jar shares the browser harness with other modules. It leaves out the tests. -->

@@ -26,7 +26,7 @@ final class StaticResource implements Route {
     /** {@code GET /live.schema.json}: the messages of sockets, {@code docs/live.schema.json} in the sources. */
     static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
 
-    /** {@code GET /likewise.js}: likes and counts for pages, see {@code docs/clients.md} in the sources. */
+    /** {@code GET /likewise.js}: likes and counts for pages, {@code clients/web/likewise.js} in the sources. */
     static final RouteSpec CLIENT_MODULE =
             publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
 

@@ -5,9 +5,11 @@
  *   Post       the state of one post, and the user's pending tap; no I/O
  *   Regions    chooses the nearest node that answers
  *   Live       the socket for the posts in focus
+ *   Visitor    the identity that a node gives to a browser whose user has no account
  *   Likewise   the API: sends taps and reads counts
- *   showCount, defineLikeButton   for the page
+ *   showCount, words, defineLikeButton   for the page
  *
+ * It is one file, so that a page needs one request and no build step, and never gets parts of two versions.
  * Platform features (fetch, WebSocket, timers, randomness) are options, so that tests can replace them.
  */
 
@@ -16,6 +18,7 @@ const DEFAULTS = {
   url: /^https?:/.test(import.meta.url) ? new URL(import.meta.url).origin : null,
   user: null, // the user under `auth none`; with a token, the name for stored data
   token: null, // text, or a function that fetches a token (again if it is refused); null if not signed in
+  visitors: true, // a person without a token or a user gets an identity from the node, at the first tap
   regions: true, // ask /v1/regions for the nearest
   sockets: true, // follow the posts in focus by a socket
   on: 'count', // the socket reports each new `count`, or only each new `display` form
@@ -30,6 +33,7 @@ const DEFAULTS = {
   fetch: (...args) => globalThis.fetch(...args),
   WebSocket: globalThis.WebSocket,
   BroadcastChannel: globalThis.BroadcastChannel,
+  locks: globalThis.navigator?.locks,
   now: () => performance.now(), // for all waits and ages, because this clock cannot be set
   date: () => Date.now(), // only for stored data
   setTimeout: (...args) => globalThis.setTimeout(...args),
@@ -53,18 +57,36 @@ const SOCKETLESS = 300_000; // the wait before the next attempt if sockets are b
 const KEY_WAIT = 600_000; // how long a tap waits for a node to get the key of its token
 const KEY_READS = 30; // how often the user's likes are read meanwhile; takes about as long
 const CLOCK_STEP = 1_000; // a larger difference means that the clock was set, or the machine slept
+const MINUTE = 60_000;
+const VISITOR_KEY_WAIT = 10_000; // how long a visitor's tap waits for a node to get the key of its token
+const RECENT_MAX = 16; // posts of a visitor's last taps; a session has no more
+const WORK_SLICE = 8; // how long the proof of work runs before the page gets a turn
+const WORK_BATCH = 64; // hashes that are asked for together
+const WORK_TRIES = 3; // a challenge may expire while a slow phone works on it
 
 /** Whether the display form leaves digits out. */
 export const isApproximate = (count) => count >= 10_000;
 
-/** A count as nodes write it for people: 9,999, then three digits, cut and not rounded: 12.3K, 2.34M. */
-export function displayForm(count) {
-  if (count < 1_000) return `${count}`;
-  if (!isApproximate(count)) return `${Math.floor(count / 1_000)},${`${count % 1_000}`.padStart(3, '0')}`;
-  const step = [1e6, 1e9, 1e12].filter((unit) => count >= unit).length;
-  let third = 1; // what the third digit counts
-  while (count / third >= 1_000) third *= 10;
-  return (Math.floor(count / third) * third) / 1_000 ** (step + 1) + 'KMBT'[step];
+const formats = new Map(); // by locale, because making a format is slow
+
+function formatsOf(locale) {
+  try {
+    const short = { notation: 'compact', maximumSignificantDigits: 3, useGrouping: false };
+    if (!formats.has(locale)) formats.set(locale, [{}, short].map((style) => new Intl.NumberFormat(locale, style)));
+    return formats.get(locale);
+  } catch {
+    return formatsOf('en'); // a page may name its language wrongly: en_US
+  }
+}
+
+/**
+ * A count for people, in the language of the page: 9,999, then three digits, cut and not rounded: 12.3K, 2.34M. In
+ * English this is the form that nodes write.
+ */
+export function displayForm(count, locale = globalThis.document?.documentElement.lang || 'en') {
+  const [whole, short] = formatsOf(locale);
+  if (!isApproximate(count)) return whole.format(count);
+  return short.format(count - (count % 10 ** (`${count}`.length - 3)));
 }
 
 /** Exponential backoff with full jitter, so that clients that failed together do not retry together. */
@@ -135,21 +157,46 @@ function idFault(id) {
 /** Ids that proxies and browsers change in a path, so that the request would miss the post. */
 const isUnfitForPaths = (id) => /[/\\%;]|^\.\.?$/.test(id);
 
+/** The part of a request that sends a value as JSON. */
+const withJson = (value) => ({ headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(value) });
+
 const isProblem = ({ body }, slug) => `${body.type}`.endsWith(`/${slug}`);
 
 /** Whether a refused request may succeed later. A refused token is retried only if its key may still arrive. */
 const isTransient = (answer) => answer.status >= 500 || [408, 425, 429].includes(answer.status) || answer.awaitsKey
   || (answer.status === 409 && isProblem(answer, 'tap-in-flight'));
 
+/** A stored value; null if there is none, or if the page may not use the storage. */
+function stored(o, name) {
+  try {
+    return JSON.parse((o.storage ?? localStorage).getItem(name));
+  } catch {
+    return null;
+  }
+}
+
+/** Stores a value, or removes it if it is null. Returns false if the storage is full or forbidden. */
+function store(o, name, value) {
+  try {
+    const storage = o.storage ?? localStorage;
+    if (value === null) storage.removeItem(name);
+    else storage.setItem(name, JSON.stringify(value));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** The last answer of a node (`acked`, `base`), and the pending tap. */
 class Post {
   base = null; // the count without the tap
   hidden = false; // the count is hidden from this user
   own = false; // the count is hidden from other users
+  likers = null; // some users who like it, if the count is hidden; null until they are asked for
   ahead = false; // this region's anonymous counts may lack the user's own tap
   acked = undefined; // whether the user likes it
   known = false; // whether the post was read as this user
-  tap = null; // {liked, key, at, attempts}
+  tap = null; // {liked, key, at, attempts, isHeld}
   sending = false;
   unsure = false; // an unanswered tap may have reached a node
   heard = null; // a count that came while a tap was sent
@@ -173,7 +220,7 @@ class Post {
     const fault = idFault(id);
     this.isId = fault === null;
     if (this.isId) return;
-    this.error = { title: fault };
+    this.error = { title: fault, field: 'post' };
     console.warn(`likewise: not an id, so it has no likes: ${fault}`, [id]);
   }
 
@@ -191,7 +238,9 @@ class Post {
     // If the user likes the post, the count is at least 1, even if a cache is stale.
     const count = base === null || hidden ? null : Math.max(Number(liked), base + Number(liked) - Number(acked === true));
     const display = count === null ? '' : displayForm(count);
-    return { post: id, liked, count, display, approx: isApproximate(count), hidden, pending: tap !== null, error };
+    const likers = (hidden && this.likers) || [];
+    const [pending, delayed] = [tap !== null, tap?.attempts > 0 || tap?.isHeld === true];
+    return { post: id, liked, count, display, approx: isApproximate(count), hidden, likers, pending, delayed, error };
   }
 
   /** A count that arrives while a tap is sent may or may not include the tap. So it waits for the answer. */
@@ -218,6 +267,10 @@ class Post {
   }
 }
 
+/** The nodes of the option `url`, as complete addresses without a slash at the end. */
+const addressesOf = (o) => [o.url].flat()
+  .map((url) => new URL(url, globalThis.location?.href ?? 'http://none.invalid').href.replace(/\/+$/, ''));
+
 /** Chooses the nearest node that is not known to fail. Calls `moved` when the choice changes. */
 class Regions {
   #o;
@@ -231,7 +284,7 @@ class Regions {
   constructor(o, moved) {
     this.#o = o;
     this.#moved = moved;
-    this.#ranked = [o.url].flat().map((url) => new URL(url, globalThis.location?.href ?? 'http://none.invalid').href.replace(/\/+$/, ''));
+    this.#ranked = addressesOf(o);
     this.#last = this.current();
   }
 
@@ -434,9 +487,9 @@ class Live {
   #lost(code) {
     const goodbye = this.#retryMs;
     this.#drop();
-    if (code === 4401) this.#hooks.expired();
+    const isHopeless = code === 4401 && !this.#hooks.expired();
     this.#attempts += 1;
-    const refused = code === 1008 || code === 4403 || this.#attempts > 3;
+    const refused = isHopeless || code === 1008 || code === 4403 || this.#attempts > 3;
     if (refused) this.#attempts = 3; // one more failure starts a long pause
     // Wait 0.5 to 1.5 times as long as asked, because a node that stops says goodbye to all clients at once.
     const wait = Math.max(refused ? SOCKETLESS : backoff(this.#o, this.#attempts), goodbye * (0.5 + this.#o.random()));
@@ -482,6 +535,150 @@ class Live {
   }
 }
 
+/** Lets the page draw and take input. Not by a timer, because browsers slow down the timers of hidden tabs. */
+const letThePageRun = () => new Promise((resolve) => {
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = () => resolve(port1.close());
+  port2.postMessage(null);
+});
+
+/** Finds a nonce, so that SHA-256 of `challenge:nonce` begins with `bits` zero bits (at most 32). */
+async function proveWork({ challenge, bits }) {
+  const encoder = new TextEncoder();
+  const hash = (nonce) => crypto.subtle.digest('SHA-256', encoder.encode(`${challenge}:${nonce}`));
+  let since = performance.now();
+  for (let first = 0; ; first += WORK_BATCH) {
+    const hashes = await Promise.all(Array.from({ length: WORK_BATCH }, (_, i) => hash(first + i)));
+    const found = hashes.findIndex((bytes) => Math.clz32(new DataView(bytes).getUint32(0)) >= bits);
+    if (found >= 0) return { challenge, nonce: `${first + found}` };
+    if (performance.now() - since < WORK_SLICE) continue;
+    await letThePageRun();
+    since = performance.now();
+  }
+}
+
+/**
+ * The identity of a browser whose user has no account. All tabs share it through the storage, so it is read from there
+ * at each use. `hooks.ask` sends a POST to /v1/visitors. `hooks.changed` is called when the token is another one.
+ */
+class Visitor {
+  #o;
+  #hooks;
+  #name;
+  #unstored; // what the storage did not take; undefined while the storage works
+  #noticed;
+  #making = null;
+  #renewNotBefore = -Infinity;
+  #doubtedAt = null; // since when nodes do not know the key of the token
+
+  constructor(o, hooks) {
+    this.#o = o;
+    this.#hooks = hooks;
+    // A `user` without a token is an identity of its own.
+    this.isOn = o.visitors && (o.token !== null || o.user === null);
+    // One visitor for each cluster, so that no cluster sees the token of another.
+    this.#name = `likewise.visitor.${addressesOf(o).sort()[0]}`;
+    this.#noticed = this.token;
+  }
+
+  /** {token, renewAt, session, posts}, or null. */
+  get #kept() {
+    if (!this.isOn) return null;
+    const kept = this.#unstored === undefined ? stored(this.#o, this.#name) : this.#unstored;
+    return typeof kept?.token === 'string' && /^[!-~]+$/.test(kept.token) ? kept : null;
+  }
+
+  get token() {
+    return this.#kept?.token ?? null;
+  }
+
+  get session() {
+    return this.#kept?.session ?? null;
+  }
+
+  /** Notes a tap. A session names no posts, and adoption needs the names of likes that have not reached its region. */
+  tapped(post) {
+    const posts = [...this.#recent().filter((id) => id !== post), post].slice(-RECENT_MAX);
+    if (this.token) this.change(this.token, { posts });
+  }
+
+  #recent() {
+    return [this.#kept?.posts].flat().filter((id) => typeof id === 'string' && !idFault(id));
+  }
+
+  /** The body of the request that gives this visitor's likes to an account. */
+  adoption() {
+    return { visitor_token: this.token, visitor_session: this.session ?? undefined, posts: this.#recent() };
+  }
+
+  /** Changes what is kept, unless another tab has replaced the token meanwhile. Null drops the visitor. */
+  change(token, changes) {
+    if (token === this.token) {
+      const kept = changes && { ...this.#kept, ...changes };
+      this.#unstored = store(this.#o, this.#name, kept) ? undefined : kept;
+    }
+    this.notice();
+  }
+
+  /** Looks whether the token has changed, here or in another tab. */
+  notice() {
+    if (this.token === this.#noticed) return;
+    this.#noticed = this.token;
+    this.#doubtedAt = null;
+    this.#hooks.changed();
+  }
+
+  /** Gets an identity, once for all taps and tabs. Resolves to null, or to the answer that refused it. */
+  make() {
+    const make = async () => {
+      let made;
+      // Browsers have no locks on plain HTTP, and refuse them if storage is blocked. Then the first token stays.
+      await this.#o.locks?.request(this.#name, () => (made = this.#make())).catch(() => {});
+      return made ?? this.#make();
+    };
+    this.#making ??= make().finally(() => { this.#making = null; });
+    return this.#making;
+  }
+
+  async #make() {
+    if (this.token) return null;
+    let answer = await this.#hooks.ask({});
+    for (let tries = 0; tries < WORK_TRIES && isProblem(answer, 'work-required'); tries += 1) {
+      if (!crypto.subtle) console.warn('likewise: the node asks for a proof of work, which needs a page on HTTPS');
+      if (!crypto.subtle || !(answer.body.bits <= 32)) break;
+      answer = await this.#hooks.ask(withJson(await proveWork(answer.body)));
+    }
+    if (answer.status < 300) this.#take(null, answer.body);
+    return this.token ? null : answer;
+  }
+
+  #take(before, { token, expires_at: end }) {
+    const halfLife = (Date.parse(end) - this.#o.date()) / 2 || DAY;
+    this.change(before, { token, renewAt: this.#o.date() + Math.max(MINUTE, Math.min(DAY, halfLife)) });
+  }
+
+  /** Renews the token about once a day, so that its whole life counts from the last visit. */
+  async keepFresh() {
+    const { token, renewAt } = this.#kept ?? {};
+    const isEarly = renewAt > this.#o.date() && renewAt <= this.#o.date() + DAY; // further ahead: the clock was set
+    if (!token || isEarly || this.#o.now() < this.#renewNotBefore) return;
+    this.#renewNotBefore = this.#o.now() + MINUTE;
+    const answer = await this.#hooks.ask({ headers: { Authorization: `Bearer ${token}` } }).catch(() => null);
+    if (answer?.status === 200) this.#take(token, answer.body);
+  }
+
+  /**
+   * Takes a node's answer to a request with this token. Returns whether the token is gone. A dropped visitor loses
+   * all hearts. So if the node may still get the key, only a tap drops the token, and only after a wait.
+   */
+  isRefusedBy({ status, awaitsKey }, token, isTap) {
+    this.#doubtedAt = awaitsKey ? this.#doubtedAt ?? this.#o.now() : null;
+    if (status !== 401 || (awaitsKey && !(isTap && this.#o.now() - this.#doubtedAt >= VISITOR_KEY_WAIT))) return false;
+    this.change(token, null);
+    return true;
+  }
+}
+
 /** The client for one user, or for an anonymous viewer, on this page. */
 export class Likewise {
   #o;
@@ -491,6 +688,10 @@ export class Likewise {
   #focus = new Set(); // oldest first
   #token; // undefined until it is fetched; null if not signed in
   #renewing = null;
+  #visitor;
+  #visitorTaps = new Set(); // the requests of the visitor's taps that have no answer yet
+  #adopting = null;
+  #adoptTimer = null;
   #session = null;
   #nodes = null; // the nodes' clock: how far it is ahead of `now`, and how far `date` was then
   #readTimer = null;
@@ -530,16 +731,34 @@ export class Likewise {
         if (typeof frame.liked === 'boolean') this.#tappedElsewhere(frame.post, frame.liked);
       },
       missed: () => this.#readAsUserSoon(this.#inFocus()),
+      // Returns whether the socket had a token. Without one, the next socket would be refused too.
       expired: () => {
+        const had = Boolean(this.#token || this.#visitor.token);
         if (typeof o.token === 'function') this.#token = undefined;
+        return had;
       },
       lost: () => this.#readSoon(this.#inFocus()),
+    });
+    this.#visitor = new Visitor(o, {
+      ask: (init) => {
+        const isAnswer = ({ token }) => typeof token === 'string' && token !== '';
+        return this.#fetch('POST', '/v1/visitors', false, { ...init, isAnswer, hasOwnLimit: true });
+      },
+      changed: () => {
+        if (this.#closed) return;
+        this.#adopt();
+        this.#live.restart();
+        this.#readAsUserSoon([...this.#posts.values()]);
+      },
     });
     // Code that renders a page on a server needs no nearest region.
     if (o.regions && globalThis.location) this.#regions.rank();
     this.#listenToThePage();
     this.#listenToOtherWindows();
     this.#takeUpKeptTaps();
+    // The page after a sign-in may have no hearts, so adoption does not wait for a read.
+    if (this.#token === undefined && this.#visitor.token) this.#renew().catch(() => {});
+    else this.#adopt();
   }
 
   #listenToThePage() {
@@ -554,6 +773,7 @@ export class Likewise {
       this.#live.restart();
       this.#listenToOtherWindows();
     });
+    on(globalThis, 'storage', () => this.#visitor.notice());
     on(globalThis, 'online', () => {
       if (this.#o.regions) this.#regions.rank();
       this.#live.restart();
@@ -566,8 +786,9 @@ export class Likewise {
 
   #listenToOtherWindows() {
     const { BroadcastChannel, user, token } = this.#o;
-    if (!BroadcastChannel || (user ?? token) === null) return;
+    if (!BroadcastChannel || ((user ?? token) === null && !this.#visitor.isOn)) return;
     this.#windows = new BroadcastChannel(`likewise.${user}`);
+    this.#windows.unref?.(); // on a server, an open channel would keep the process alive
     this.#windows.onmessage = ({ data }) => {
       // Without a name the other window may be another user's.
       if (user !== null && data.session) this.#setSession(data.session);
@@ -588,12 +809,20 @@ export class Likewise {
 
   /** The user's last taps, for the next request to any node. Code that taps by other means may share it. */
   get session() {
+    if (this.#visiting()) return this.#visitor.session;
     return this.#o.keepSession ? this.#kept('session') : this.#session;
   }
 
-  #setSession(session) {
+  /** `visitor` is the token of the visitor whose session this is. */
+  #setSession(session, visitor = null) {
+    if (visitor) return this.#visitor.change(visitor, { session });
     this.#session = session;
     if (this.#o.keepSession) this.#keep('session', session);
+  }
+
+  /** The visitor's token, if requests are sent with it. */
+  #visiting() {
+    return this.#token ? null : this.#visitor.token;
   }
 
   /** The address of the node that is asked now. */
@@ -626,6 +855,7 @@ export class Likewise {
     // No post is in focus, perhaps because the buttons moved to another client. Leave no socket open.
     if (!this.#closed && this.#focus.size === 0) this.#idleTimer = this.#o.setTimeout(() => this.#live.restart(), STEADY);
     this.#readSoon([]);
+    this.#readLikers(post);
   }
 
   #inFocus() {
@@ -670,6 +900,7 @@ export class Likewise {
     this.#regions.close();
     this.#o.clearTimeout(this.#readTimer);
     this.#o.clearTimeout(this.#idleTimer);
+    this.#o.clearTimeout(this.#adoptTimer);
   }
 
   #post(given) {
@@ -692,7 +923,9 @@ export class Likewise {
       post.tap = { liked, key, attempts: 0, ...this.#moment() };
       post.error = null;
       this.#keepTap(post);
-      this.#arm(post, this.#o.debounceMs);
+      // A new visitor needs two requests, and a page that is being closed can send only one.
+      const isNewVisitor = this.#visitor.isOn && this.#token === null && !this.#visitor.token;
+      this.#arm(post, isNewVisitor ? 0 : this.#o.debounceMs);
     }
     post.emit();
     return done;
@@ -703,34 +936,30 @@ export class Likewise {
     post.timer = this.#closed ? null : this.#o.setTimeout(() => this.#deliver(post), ms);
   }
 
-  /** Awaits nothing before the request is sent. Otherwise a closing page would not send it. */
   async #deliver(post) {
     this.#o.clearTimeout(post.timer);
     post.timer = null;
     const { tap } = post;
     if (!tap || post.sending) return; // the latest tap is sent after the answer
     if (tap.liked === post.acked && !post.unsure) return this.#settle(post, null); // the taps cancel out
-    const age = Math.max(0, Math.round(this.#o.now() - tap.at));
-    if (age > DAY) return this.#settle(post, { title: 'No region took the tap within a day.' });
+    if (this.#o.now() - tap.at > DAY) return this.#settle(post, { title: 'No region took the tap within a day.' });
     const wait = this.#regions.waitMs();
-    if (wait > 0) return this.#arm(post, wait + backoff(this.#o, tap.attempts + 1));
+    if (wait > 0) {
+      this.#arm(post, wait + backoff(this.#o, tap.attempts + 1));
+      tap.isHeld = true;
+      return post.emit();
+    }
     post.sending = true;
-    const headers = { 'Idempotency-Key': tap.key };
-    // A retry keeps the time at which the user tapped.
-    if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${age}`;
-    if (tap.time) headers['Likewise-Tap-Time'] = `${tap.time}`;
-    // Not in the path: a proxy may decode a slash there.
-    const path = `/v1/me/likes?post=${encodeURIComponent(post.id)}`;
-    const init = { headers, keepalive: true, isAnswer: isLike };
-    const answer = await this.#ask(tap.liked ? 'PUT' : 'DELETE', path, init).catch(() => null);
+    const answer = await this.#send(post, tap).catch(() => null);
     post.sending = false;
     if (post.heard) post.hear(post.heard);
     const latest = tap === post.tap;
     if (answer?.awaitsKey) tap.keylessAt ??= this.#o.now();
-    if (!answer || (isTransient(answer) && !(this.#o.now() - tap.keylessAt > KEY_WAIT))) {
+    if (!answer || (isTransient(answer) && !answer.isFinal && !(this.#o.now() - tap.keylessAt > KEY_WAIT))) {
       post.unsure ||= ![401, 429].includes(answer?.status); // these two mean that nothing happened
       tap.attempts += 1;
       if (latest) this.#arm(post, this.#regions.waitMs() + backoff(this.#o, tap.attempts));
+      if (tap.attempts === 1) post.emit(); // the tap is delayed now
     } else if (answer.status < 300) {
       post.unsure = false;
       post.answers += 1;
@@ -749,6 +978,63 @@ export class Likewise {
     Object.assign(post.tap, this.#moment());
     if (post.timer === null) this.#deliver(post);
     post.emit();
+  }
+
+  /** Awaits nothing before the request if the user is known. Otherwise a closing page would not send it. */
+  async #send(post, tap, mayRepeat = true) {
+    if (typeof this.#o.token === 'function' && !this.#token) await this.#renew();
+    if (this.#adopting) await this.#adopting;
+    if (!this.#token && this.#visitor.isOn && !this.#visitor.token) {
+      const refusal = await this.#becomeVisitor();
+      if (refusal) return refusal;
+    }
+    const headers = { 'Idempotency-Key': tap.key };
+    // A retry keeps the time at which the user tapped.
+    if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${Math.max(0, Math.round(this.#o.now() - tap.at))}`;
+    if (tap.time) headers['Likewise-Tap-Time'] = `${tap.time}`;
+    // Not in the path: a proxy may decode a slash there.
+    const path = `/v1/me/likes?post=${encodeURIComponent(post.id)}`;
+    const asked = this.#ask(tap.liked ? 'PUT' : 'DELETE', path, { headers, keepalive: true, isAnswer: isLike, isTap: true });
+    if (this.#visiting()) {
+      this.#visitor.tapped(post.id);
+      this.#visitorTaps.add(asked);
+    }
+    const answer = await asked.finally(() => this.#visitorTaps.delete(asked));
+    return answer.isVisitorGone && mayRepeat ? this.#send(post, tap, false) : answer;
+  }
+
+  /** Resolves to null if the tap can be sent, or to the answer that stands for the tap's answer. */
+  async #becomeVisitor() {
+    const refusal = await this.#visitor.make();
+    if (refusal?.status === 404) {
+      if (this.#o.token === null) console.warn('likewise: the node takes no visitors; start it with `auth visitor`');
+      return null; // the node will say what it needs instead
+    }
+    if (refusal?.status !== 429) return refusal;
+    // This wait may be an hour. A heart that stays full meanwhile would be a lie.
+    return { ...refusal, isFinal: true, body: { status: 429, ...refusal.body, retry_after: refusal.waitMs / 1_000 } };
+  }
+
+  /** Gives the visitor's likes to the account, if there are both. Taps and reads wait for the first attempt. */
+  #adopt(attempt = 1) {
+    if (!this.#token || !this.#visitor.token || this.#adopting || this.#closed) return;
+    this.#o.clearTimeout(this.#adoptTimer);
+    const adopt = async () => {
+      await Promise.allSettled(this.#visitorTaps);
+      const { token } = this.#visitor;
+      if (!token) return; // another tab was faster
+      const init = { ...withJson(this.#visitor.adoption()), isAnswer: ({ more }) => typeof more === 'boolean' };
+      let answer;
+      do answer = await this.#ask('POST', '/v1/me/adopt', init).catch(() => null);
+      while (answer?.status === 200 && answer.body.more);
+      if (!answer || isTransient(answer)) {
+        const wait = Math.max(answer?.waitMs ?? 0, this.#regions.waitMs()) + backoff(this.#o, attempt);
+        this.#adoptTimer = this.#o.setTimeout(() => this.#adopt(attempt + 1), wait);
+      } else if (answer.status === 200 || answer.body.field === 'visitor_token') {
+        this.#visitor.change(token, null);
+      }
+    };
+    this.#adopting = adopt().finally(() => { this.#adopting = null; });
   }
 
   /** The time by the clock for ages, and by the nodes' clock if known. The first stops while the machine sleeps. */
@@ -788,20 +1074,11 @@ export class Likewise {
   }
 
   #kept(what) {
-    try {
-      return JSON.parse((this.#o.storage ?? localStorage).getItem(`likewise.${what}.${this.#o.user}`));
-    } catch {
-      return null;
-    }
+    return stored(this.#o, `likewise.${what}.${this.#o.user}`);
   }
 
   #keep(what, value) {
-    try {
-      const name = `likewise.${what}.${this.#o.user}`;
-      const storage = this.#o.storage ?? localStorage;
-      if (value === null) storage.removeItem(name);
-      else storage.setItem(name, JSON.stringify(value));
-    } catch { /* full or forbidden: then nothing outlives the page */ }
+    store(this.#o, `likewise.${what}.${this.#o.user}`, value);
   }
 
   // ---- Reads
@@ -879,12 +1156,13 @@ export class Likewise {
    */
   async #askPage(ids) {
     const isAnswer = ({ posts }) => isObject(posts);
-    const lookup = { isAnswer, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ posts: ids }) };
+    const lookup = { isAnswer, ...withJson({ posts: ids }) };
     const ask = (asUser) => this.#ask('POST', '/v1/likes:lookup', { ...lookup, asUser });
     const triedFor = ({ status, body }, tries) => ({ status, body: { ...body, tries } });
     let tries = 0;
     if (this.#token === undefined) await this.#renew().catch(() => { tries = KEY_READS; });
-    if (this.#token || (this.#o.token === null && this.#o.user !== null)) {
+    if (this.#adopting) await this.#adopting;
+    if (this.#isSomebody()) {
       const answer = await ask(true);
       if (answer.status !== 401) return triedFor(answer, 1);
       if (answer.awaitsKey) tries = KEY_READS;
@@ -892,6 +1170,18 @@ export class Likewise {
     if (ids.some((id) => id.includes(','))) return triedFor(await ask(false), tries);
     const path = `/v1/likes?posts=${ids.map(encodeURIComponent).join(',')}`;
     return triedFor(await this.#ask('GET', path, { asUser: false, isAnswer }), tries);
+  }
+
+  /** A hidden count is shown as "Liked by …". Asks once, and only for a post that the user looks at. */
+  async #readLikers(post) {
+    if (!post.hidden || post.likers || !this.#focus.has(post.id) || this.#closed) return;
+    post.likers = [];
+    const path = `/v1/posts/${encodeURIComponent(post.id)}/likers?limit=3`;
+    const init = { isAnswer: ({ likers }) => Array.isArray(likers) };
+    const answer = await this.#fetch('GET', path, this.#isSomebody(), init).catch(() => null);
+    if (answer?.status !== 200) return; // the node may keep likers to itself
+    post.likers = answer.body.likers.map((liker) => liker?.user).filter((user) => typeof user === 'string');
+    post.emit();
   }
 
   #poll(post) {
@@ -918,6 +1208,7 @@ export class Likewise {
         const every = this.#focus.has(post.id) ? this.#o.livePollMs : this.#o.pollMs;
         post.dueAt = this.#o.now() + (post.known ? every * (0.8 + 0.4 * this.#o.random()) : 0);
         post.emit();
+        this.#readLikers(post);
       } else {
         post.misses += 1;
         post.dueAt = this.#o.now() + this.#regions.waitMs() + backoff(this.#o, post.misses);
@@ -929,12 +1220,14 @@ export class Likewise {
   // ---- Requests
 
   /** Asks the current region. Retries with a new token if the token is refused, or without a damaged session. */
-  async #ask(method, path, { asUser = true, ...init } = {}) {
+  async #ask(method, path, { asUser = true, isTap = false, ...init } = {}) {
     const isRenewed = asUser && typeof this.#o.token === 'function';
-    if (isRenewed && !this.#token) await this.#renew();
+    const visitor = asUser ? this.#visiting() : null;
+    if (visitor) this.#visitor.keepFresh();
     const answer = await this.#fetch(method, path, asUser, init);
+    if (visitor && this.#visitor.isRefusedBy(answer, visitor, isTap)) return { ...answer, isVisitorGone: true };
     if (answer.status === 401 && isRenewed && this.#token) await this.#renew();
-    else if (isProblem(answer, 'damaged-session')) this.#setSession(null);
+    else if (isProblem(answer, 'damaged-session')) this.#setSession(null, visitor);
     else return answer;
     return this.#fetch(method, path, asUser, init);
   }
@@ -944,6 +1237,7 @@ export class Likewise {
     const renew = async () => {
       const before = this.#token;
       this.#token = (await this.#o.token()) || null;
+      this.#adopt();
       if (before !== null || this.#token === null) return;
       this.#readAllAgain(); // the user has signed in
       this.#live.update();
@@ -952,8 +1246,9 @@ export class Likewise {
     return this.#renewing;
   }
 
-  async #fetch(method, path, asUser, { isAnswer, ...init }) {
+  async #fetch(method, path, asUser, { isAnswer, hasOwnLimit, ...init }) {
     const base = this.#regions.current();
+    const visitor = asUser ? this.#visiting() : null;
     const headers = { ...init.headers, ...(asUser ? this.#identity() : {}) };
     const [sentAt, date] = [this.#o.now(), this.#o.date()];
     const { status, headers: said, body } = await timed(this.#o, async (signal) => {
@@ -966,22 +1261,27 @@ export class Likewise {
       this.#regions.failed(base);
       throw e;
     });
-    if (said.get('Likewise-Session')) this.#setSession(said.get('Likewise-Session'));
+    if (said.get('Likewise-Session')) this.#setSession(said.get('Likewise-Session'), visitor);
     const wait = asWait(said.get('Retry-After') * 1_000);
     if (status >= 500) this.#regions.failed(base, wait);
     else if (this.#regions.answered(base)) this.#live.retry();
     // That is no reason to move to another region.
-    if (status === 429) this.#regions.leaveAlone(base, wait);
+    if (status === 429 && !hasOwnLimit) this.#regions.leaveAlone(base, wait);
     // `Date` has whole seconds, and is old in a cached answer. Round up, so that no tap looks too old.
     const time = asUser ? Date.parse(said.get('Date')) : NaN;
     if (time) this.#nodes = { ahead: time + 1_000 - sentAt, date: date - sentAt };
-    return { status, body, awaitsKey: status === 401 && wait > 0 };
+    return { status, body, waitMs: wait, awaitsKey: status === 401 && wait > 0 };
+  }
+
+  #isSomebody() {
+    return Boolean(this.#token || this.#visitor.token) || (this.#o.token === null && this.#o.user !== null);
   }
 
   #identity() {
     const { session } = this;
     const headers = session ? { 'Likewise-Session': session } : {};
-    if (this.#token) headers.Authorization = `Bearer ${this.#token}`;
+    const bearer = this.#token || this.#visitor.token;
+    if (bearer) headers.Authorization = `Bearer ${bearer}`;
     // A browser sends headers as bytes, and a node reads them as UTF-8.
     else if (this.#o.token === null && this.#o.user !== null) headers['X-User-Id'] = String.fromCharCode(...new TextEncoder().encode(this.#o.user));
     return headers;
@@ -991,10 +1291,11 @@ export class Likewise {
   async #socketAddress() {
     const { token, user } = this.#o;
     if (this.#token === undefined) await this.#renew();
-    if (token !== null && !this.#token) return null; // nodes with tokens refuse anonymous sockets
+    const bearer = this.#token || this.#visitor.token;
+    if (token !== null && !bearer) return null; // nodes with tokens refuse anonymous sockets
     const url = `${this.region.replace(/^http/, 'ws')}/v1/live`;
-    if (token === null) return [user === null ? url : `${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
-    const encoded = btoa(this.#token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
+    if (!bearer) return [user === null ? url : `${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
+    const encoded = btoa(bearer).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
     return [url, ['likewise.v1', `likewise.bearer.${encoded}`]];
   }
 }
@@ -1014,7 +1315,7 @@ export function showCount(element, { count, display }, { durationMs = 400 } = {}
   const step = (time) => {
     const left = 1 - Math.min(1, Math.max(0, time - start) / durationMs);
     now.count = Math.round(count + (from - count) * left ** 3);
-    element.textContent = displayForm(now.count);
+    element.textContent = left > 0 ? displayForm(now.count) : display;
     if (left > 0) now.frame = requestAnimationFrame(step);
   };
   if (element.textContent === display) return;
@@ -1022,37 +1323,82 @@ export function showCount(element, { count, display }, { durationMs = 400 } = {}
   else now.frame = requestAnimationFrame(step);
 }
 
-const STYLE = `
-:host { display: inline-block }
-button { all: unset; cursor: pointer; display: inline-flex; gap: .4em; padding: .2em .4em; border-radius: .3em }
-button:focus-visible { outline: 2px solid }
-[part=heart]::before { content: '♡' }
-[aria-pressed=true] [part=heart]::before { content: '♥'; color: crimson }
-[part=count] { font-variant-numeric: tabular-nums }`;
+/** The texts of a button, each made from a state. A page replaces them for other languages. */
+export const words = {
+  /** The name for screen readers. It does not change with the heart, because `aria-pressed` says that. */
+  label: ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`),
 
-const usualLabel = ({ count, display }) => (count === null ? 'Like' : `Like, ${display} like${count === 1 ? '' : 's'}`);
+  /** Stands in place of a hidden count. Ids are seldom names, so it names only those for whom `nameOf` has a name. */
+  likedBy({ hidden, liked, likers }, nameOf = () => null) {
+    if (!hidden) return '';
+    const first = liked ? 'you' : likers.map((user) => nameOf(user)).find(Boolean);
+    if (likers.length < 2) return first ? `Liked by ${first}` : '';
+    return first ? `Liked by ${first} and others` : 'Liked by several people';
+  },
+
+  /** Says that a tap was taken back, or has not arrived yet. */
+  note({ error, delayed }) {
+    if (!error) return delayed ? 'Not saved yet. Still trying…' : '';
+    if (error.field === 'post') return 'This cannot be liked: its id is not valid.';
+    if (error.status === 401) return 'Not counted. Please sign in.';
+    if (error.status !== 429) return 'Not counted. Please try again later.';
+    const minutes = Math.ceil(error.retry_after / 60) || 1;
+    const [amount, unit] = minutes < 120 ? [minutes, 'minute'] : [Math.ceil(minutes / 60), 'hour'];
+    return `Not counted: too many new visitors. Try again ${new Intl.RelativeTimeFormat('en').format(amount, unit)}.`;
+  },
+};
+
+const STYLE = `
+:host { display: inline-flex; flex-wrap: wrap; align-items: baseline; gap: 0 .4em }
+:host([hidden]) { display: none }
+button { all: unset; cursor: pointer; display: inline-flex; align-items: baseline; gap: .35em; padding: .2em .4em; border-radius: .3em }
+button:focus-visible { outline: 2px solid; outline-offset: 2px }
+svg { width: 1.15em; height: 1.15em; vertical-align: -.2em; fill: none; stroke: currentColor; stroke-width: 2; stroke-linejoin: round }
+[aria-pressed=true] [part=heart] { color: var(--likewise-color, #e0245e) }
+[aria-pressed=true] svg { fill: currentColor }
+[part=count] { font-variant-numeric: tabular-nums }
+[part=count]:empty, [part=liked-by]:empty { display: none }
+[part=note] { font-size: .85em }
+[part=note]:empty { position: absolute }
+@media (prefers-reduced-motion: no-preference) {
+  svg { transition: scale .15s }
+  button:hover svg { scale: 1.12 }
+  button:active svg { scale: .85 }
+}`;
+
+/** Not from HTML text, because a page's security policy may forbid that. */
+function heartShape() {
+  const [svg, path] = ['svg', 'path'].map((tag) => document.createElementNS('http://www.w3.org/2000/svg', tag));
+  svg.setAttribute('viewBox', '0 0 24 24');
+  svg.setAttribute('aria-hidden', true);
+  path.setAttribute('d', 'M12 21 3.8 12.6A5.5 5.5 0 0 1 12 5.3a5.5 5.5 0 0 1 8.2 7.3Z');
+  svg.append(path);
+  return svg;
+}
 
 /**
- * Defines `<like-button post="…">`: a toggle button with the count in its name. Its parts `button`, `heart` and `count`
- * can be styled. If a tap is taken back, it fires `likewise-refused` with the problem. Another call moves the existing
- * buttons to the new client.
+ * Defines `<like-button post="…">`: a toggle button with the count in its name. The attribute `label` replaces the word
+ * "Like" in that name. If a tap is taken back, it says so, and fires `likewise-refused` with the problem. Another call
+ * moves the existing buttons to the new client. `options` may replace each of `words`.
  */
-export function defineLikeButton(client, { name = 'like-button', label = usualLabel } = {}) {
+export function defineLikeButton(client, { name = 'like-button', ...options } = {}) {
   if (!globalThis.customElements) return; // the page is rendered on a server, and runs this again in a browser
   const defined = customElements.get(name);
   if (defined?.serveWith) {
-    defined.serveWith(client, label);
+    defined.serveWith(client, options);
     return;
   }
   const inPage = new Set();
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(STYLE);
+  const say = (what, state) => (options[what] ?? words[what])(state, options.nameOf);
   customElements.define(name, class extends HTMLElement {
-    static observedAttributes = ['post'];
+    static observedAttributes = ['post', 'label'];
     #stop = [];
+    #parts;
 
     static serveWith(...next) {
-      [client, label] = next;
+      [client, options] = next;
       for (const element of [...inPage]) element.connectedCallback();
     }
 
@@ -1060,11 +1406,14 @@ export function defineLikeButton(client, { name = 'like-button', label = usualLa
       super();
       const root = this.attachShadow({ mode: 'open', delegatesFocus: true });
       root.adoptedStyleSheets = [sheet];
-      const [button, heart, count] = ['button', 'span', 'span'].map((tag) => document.createElement(tag));
-      Object.assign(button, { type: 'button', part: 'button' }).append(heart, count);
-      heart.part = 'heart';
-      count.part = 'count';
-      root.append(button);
+      const [button, heart, count, likedBy, note] = ['button', 'heart', 'count', 'liked-by', 'note']
+        .map((part) => Object.assign(document.createElement(part === 'button' ? part : 'span'), { part }));
+      this.#parts = { button, count, likedBy, note };
+      button.type = 'button';
+      note.setAttribute('role', 'status');
+      heart.append(heartShape());
+      button.append(heart, count);
+      root.append(button, likedBy, note);
       button.addEventListener('click', async () => {
         const { error: detail } = await client.toggle(this.getAttribute('post'));
         if (detail) this.dispatchEvent(new CustomEvent('likewise-refused', { bubbles: true, composed: true, detail }));
@@ -1072,10 +1421,16 @@ export function defineLikeButton(client, { name = 'like-button', label = usualLa
     }
 
     #show(state) {
-      const button = this.shadowRoot.firstChild;
+      const { button, count } = this.#parts;
+      const own = this.getAttribute('label');
       button.setAttribute('aria-pressed', state.liked);
-      button.setAttribute('aria-label', label(state));
-      showCount(button.lastChild, state);
+      button.setAttribute('aria-label', own ? [own, state.display].filter(Boolean).join(', ') : say('label', state));
+      showCount(count, state);
+      for (const what of ['likedBy', 'note']) {
+        const text = say(what, state);
+        // A screen reader would say the note again at each write.
+        if (this.#parts[what].textContent !== text) this.#parts[what].textContent = text;
+      }
     }
 
     connectedCallback() {
@@ -1095,3 +1450,9 @@ export function defineLikeButton(client, { name = 'like-button', label = usualLa
     }
   });
 }
+
+// A page that loads this file by a script tag gets the button at once. An import defines nothing, and so does a bundle,
+// which has another name.
+const tag = [...globalThis.document?.scripts ?? []].find(({ src }) => src === import.meta.url);
+const home = /^([^?#]*)\/likewise\.js([?#]|$)/.exec(tag?.src ?? '')?.[1];
+if (home && !customElements.get('like-button')) defineLikeButton(new Likewise({ url: tag.dataset.url ?? home }));

@@ -102,6 +102,7 @@ export class Net {
 
   #serve({ method, path, search, headers, posts }) {
     if (path === '/v1/ping') return answer(204);
+    if (path === '/v1/visitors') return problem(404, 'not-found');
     if (path === '/v1/regions') return answer(200, { self: 'us', regions: this.regions });
     if (posts) {
       const isSomebody = 'X-User-Id' in headers || 'Authorization' in headers;
@@ -128,7 +129,7 @@ export class Net {
   }
 }
 
-export const isTap = ({ method, path }) => method !== 'GET' && !isRead({ path });
+export const isTap = ({ method, path }) => method !== 'GET' && path === '/v1/me/likes';
 export const isPoll = ({ method, path }) => method === 'GET' && /^\/v1\/posts\/[^/]+\/likes$/.test(path);
 export const isRead = ({ path }) => path === '/v1/likes' || path === '/v1/likes:lookup';
 
@@ -198,7 +199,7 @@ export function world(options = {}) {
   const clock = new Clock();
   const net = new Net(clock);
   const { now, date, setTimeout, clearTimeout } = clock;
-  const given = { url: US, user: 'u1', regions: false, sockets: false, BroadcastChannel: null, random: () => 0.5, fetch: net.fetch, now, date, setTimeout, clearTimeout, ...options };
+  const given = { url: US, user: 'u1', regions: false, sockets: false, BroadcastChannel: null, locks: null, storage: storage(), random: () => 0.5, fetch: net.fetch, now, date, setTimeout, clearTimeout, ...options };
   const client = new Likewise(given);
   return { clock, net, client, again: (more) => new Likewise({ ...given, ...more }) };
 }

@@ -1,7 +1,7 @@
 // What is only to be seen in a page: numbers and the button.
 
-import { defineLikeButton, displayForm, isApproximate, showCount } from 'likewise';
-import { equal, isTap, ok, problem, world } from './fakes.js';
+import { defineLikeButton, displayForm, isApproximate, showCount, words } from 'likewise';
+import { answer, equal, isRead, isTap, ok, problem, world } from './fakes.js';
 
 const frames = (n) => new Promise((resolve) => (n === 0 ? resolve() : requestAnimationFrame(() => frames(n - 1).then(resolve))));
 
@@ -38,12 +38,26 @@ async function button(counts, options) {
 
 const label = ({ button: { ariaLabel, ariaPressed } }) => [ariaLabel, ariaPressed];
 
+const part = ({ host }, name) => host.shadowRoot.querySelector(`[part=${name}]`).textContent;
+
 export const tests = {
   /** The cases come from where the node's own are. */
   async countsAreShownAsTheNodeShowsThem() {
     const cases = await (await fetch('/display-forms')).json();
     ok(cases.length > 20, `${cases.length} cases`);
     for (const [count, form, approximate] of cases) equal([displayForm(count), isApproximate(count)], [form, approximate], count);
+  },
+
+  async countsAreShownInTheLanguageOfThePage() {
+    const shown = (lang, count) => {
+      document.documentElement.lang = lang;
+      return displayForm(count).replace(/\s/g, ' ');
+    };
+    try {
+      equal([shown('de', 9_999), shown('de', 2_349_999), shown('ja', 12_399), shown('en_US', 1_234)], ['9.999', '2,34 Mio.', '1.23万', '1,234']);
+    } finally {
+      document.documentElement.lang = '';
+    }
   },
 
   async theFirstCountStandsStill() {
@@ -119,6 +133,49 @@ export const tests = {
     equal(all.button.textContent, '');
   },
 
+  async aHiddenCountSaysWhoLikesThePost() {
+    const all = await button({}, { nameOf: (user) => ({ u8: 'Ann' })[user] });
+    const isLikers = ({ path }) => path === '/v1/posts/q/likers';
+    all.net.rules.push((request) => isRead(request) && answer(200, { posts: { q: { hidden: true, liked: false } } }));
+    all.net.rules.push((request) => isLikers(request) && answer(200, { likers: ['u7', 'u8', 'u9'].map((user) => ({ user })) }));
+    all.host.setAttribute('post', 'q');
+    all.client.focus('q');
+    await all.clock.advance(100_000);
+    equal(part(all, 'liked-by'), 'Liked by Ann and others');
+    equal(all.net.requests.filter(isLikers).length, 1, 'requests');
+  },
+
+  async likedBySaysNoIdAndNothingThatIsNotKnown() {
+    const said = (liked, ...likers) => words.likedBy({ hidden: true, liked, likers });
+    equal([said(false), said(true), said(false, 'u7', 'u8', 'u9'), said(true, 'u7', 'u8', 'u9')],
+      ['', 'Liked by you', 'Liked by several people', 'Liked by you and others']);
+    equal(words.likedBy({ hidden: false, liked: true, likers: [] }), '', 'beside a count');
+  },
+
+  async aPageNamesEachButton() {
+    const all = await button({ p: 12 });
+    all.host.setAttribute('label', 'Like the sunrise');
+    equal(label(all)[0], 'Like the sunrise, 12');
+  },
+
+  async theButtonSaysThatATapHasNotArrived() {
+    const all = await button({ p: 1, other: 1 });
+    all.net.once(isTap, () => problem(429, 'rate-limited', { 'Retry-After': '30' }));
+    all.button.click();
+    equal(part(all, 'note'), '', 'at first');
+    await all.clock.advance(1_000);
+    equal(part(all, 'note'), 'Not saved yet. Still trying…');
+    all.client.like('other');
+    await all.clock.advance(1_000);
+    ok(all.client.state('other').delayed, 'a tap that is held back is delayed too');
+    await all.clock.advance(60_000);
+    equal([part(all, 'note'), label(all)], ['', ['Like, 2 likes', 'true']]);
+  },
+
+  async anImportDefinesNoButton() {
+    equal(customElements.get('like-button') ?? null, null);
+  },
+
   async buttonsGoOverToTheClientThatWasDefinedLast() {
     const all = await button({ p: 1 });
     const next = world();
@@ -173,6 +230,7 @@ export const tests = {
     all.button.click();
     await all.clock.advance(300);
     equal((await refused).detail.status, 403, 'status');
+    equal(part(all, 'note'), 'Not counted. Please try again later.');
     equal(label(all), ['Like, 1 like', 'false']);
   },
 

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientPageTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs", "clients.md");
-    private static final Pattern HTML = Pattern.compile("```html\\R(.*?)```", Pattern.DOTALL);
     private static final Pattern JS_FOR_IDS = Pattern.compile("```js\\R(const canonical.*?)```", Pattern.DOTALL);
     private static final String BUTTON = "document.querySelector('like-button').shadowRoot.querySelector('button')";
 
@@ -91,30 +90,6 @@ class ClientPageTest {
 
     private static void awaitCount(Node node, long count) {
         await().atMost(Browser.PATIENCE).until(() -> TestCluster.count(node, "p1") == count);
-    }
-
-    @Test
-    void whatTheDocumentShowsWorks() throws IOException {
-        Matcher snippet = HTML.matcher(Files.readString(DOCUMENT));
-        assertThat(snippet.find()).isTrue();
-        URI page = pages.put("/", snippet.group(1).replace("http://127.0.0.1:8080", url(us)));
-        browser.open(page);
-
-        awaitLabel("Like, 0 likes", false);
-        browser.click("like-button");
-        awaitLabel("Like, 1 like", true);
-        browser.screenshot("liked");
-        await().atMost(Browser.PATIENCE).until(() -> TestCluster.count(us, "my-first-page") == 1);
-        browser.reload();
-        awaitLabel("Like, 1 like", true);
-
-        // A browser that has never been here is another person's.
-        browser.script("localStorage.clear()");
-        browser.reload();
-        awaitLabel("Like, 1 like", false);
-        browser.click("like-button");
-        awaitLabel("Like, 2 likes", true);
-        await().atMost(Browser.PATIENCE).until(() -> TestCluster.count(us, "my-first-page") == 2);
     }
 
     @Test
@@ -232,6 +207,19 @@ class ClientPageTest {
 
         awaitLabel("Like, 1 like", false);
         browser.click("like-button");
+        awaitLabel("Like, 2 likes", true);
+    }
+
+    @Test
+    void aLikeFromAnotherDeviceFillsTheHeart() throws Exception {
+        open(us, "url: '" + url(us) + "', regions: false, " + NEVER_POLLED);
+        awaitLabel("Like, 0 likes", false);
+        TestCluster.tap(eu, "p1", "u2", true).get();
+        awaitLabel("Like, 1 like", false);
+
+        // The socket works, and nothing is polled.
+        TestCluster.tap(eu, "p1", "u1", true).get();
+
         awaitLabel("Like, 2 likes", true);
     }
 

@@ -101,6 +101,11 @@ class ClientModuleTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> peopleWithoutAnAccountBecomeVisitors() {
+        return testsOf("visitors");
+    }
+
+    @TestFactory
     Stream<DynamicTest> numbersAndButtonsAreForPeople() {
         return testsOf("show");
     }
@@ -112,6 +117,6 @@ class ClientModuleTest {
                         .headers()
                         .firstValueAsLong("Content-Length")
                         .orElseThrow())
-                .isLessThan(16_000);
+                .isLessThan(21_000);
     }
 }

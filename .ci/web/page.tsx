@@ -1,0 +1,52 @@
+// Runs in the browser: takes over the server's HTML, uses the shop as a person does, and reports to run.js.
+
+import { StrictMode } from 'react';
+import { hydrateRoot } from 'react-dom/client';
+import { Shop } from './Shop.js';
+
+const { node, token } = document.body.dataset as { node: string; token: string };
+const report = (text: string) => fetch('/report', { method: 'POST', body: text });
+const shop = (account: string | null) => <StrictMode><Shop token={account} /></StrictMode>;
+const button = () => document.querySelector('button')!;
+
+async function until(what: string, condition: () => boolean | Promise<boolean>) {
+  const end = performance.now() + 30_000;
+  while (!(await condition())) {
+    if (performance.now() > end) throw new Error(`not so: ${what}; the page has ${document.body.innerHTML}`);
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+
+const shows = (text: string) => until(text, () => button().textContent === text);
+
+const nodeSays = (count: number, liked: boolean) => until(`the node counts ${count}, the account likes it: ${liked}`, async () => {
+  const answer = await fetch(`${node}/v1/posts/teapot/likes`, { headers: { Authorization: `Bearer ${token}` } });
+  const said = await answer.json();
+  return said.count === count && said.liked === liked;
+});
+
+async function shopAndSignIn() {
+  const onRecoverableError = (e: unknown) => report(`the server's HTML does not fit: ${e}`);
+  const root = hydrateRoot(document.querySelector('main')!, shop(null), { onRecoverableError });
+  await shows('♡ 0');
+  button().click();
+  await shows('♥ 1');
+  await nodeSays(1, false);
+
+  root.render(shop(token));
+  await nodeSays(1, true);
+  await until('the visitor is gone', () => localStorage.length === 0);
+  await shows('♥ 1');
+
+  // The account's other device. Only the socket can tell of it.
+  await fetch(`${node}/v1/me/likes/teapot`, { method: 'DELETE', headers: { Authorization: `Bearer ${token}` } });
+  await shows('♡ 0');
+  button().click();
+  await nodeSays(1, true);
+
+  root.render(shop(null));
+  await shows('♡ 1');
+  await until('a name for screen readers', () => button().ariaLabel === 'Like, 1 like' && button().ariaPressed === 'false');
+}
+
+shopAndSignIn().then(() => report('ok'), (e) => report(`${e}`));

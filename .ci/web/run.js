@@ -1,0 +1,61 @@
+// node run.js NODE TOKEN: compiles the shop, renders it here, and runs it in Chromium against the node.
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import * as web from '@likewise/web';
+import * as react from '@likewise/web/react';
+import { buildSync } from 'esbuild';
+import { createElement } from 'react';
+import { renderToString } from 'react-dom/server';
+
+const [node, token] = process.argv.slice(2);
+const packed = (file) => readFileSync(`node_modules/@likewise/web/${file}`, 'utf8');
+
+assert.match(packed('LICENSE'), /Apache License/);
+assert.equal(packed('likewise.js'), await (await fetch(`${node}/likewise.js`)).text(), 'the node serves another file');
+
+writeFileSync('Shop.tsx', /```tsx\n(.*?)```/s.exec(packed('README.md'))[1].replace('http://127.0.0.1:8080', node));
+execFileSync('node_modules/.bin/tsc', { stdio: 'inherit' });
+
+// The types are written by hand, so they must name what the code has.
+const { declared } = await import('./built/types.js');
+const client = new web.Likewise({ url: node });
+const same = (what, names) => assert.deepEqual(Object.keys(declared[what]).sort(), names.sort(), `the types of ${what}`);
+same('web', Object.keys(web));
+same('react', Object.keys(react));
+same('client', Object.getOwnPropertyNames(web.Likewise.prototype).filter((name) => name !== 'constructor'));
+same('state', Object.keys(client.state('teapot')));
+assert.throws(() => new web.Likewise({ unknown: 1 }), ({ message }) => !same('options', /expected: (.*)\)/.exec(message)[1].split(', ')));
+web.defineLikeButton(client); // `client` stays open: it must not keep this process alive
+
+const { Shop } = await import('./built/Shop.js');
+const html = renderToString(createElement(Shop, { token: null }));
+assert.match(html, /<button type="button" aria-pressed="false" aria-label="Like">♡/);
+assert.throws(() => renderToString(createElement(() => react.useLike('teapot').display)), /LikewiseProvider/);
+
+const script = buildSync({ entryPoints: ['built/page.js'], bundle: true, format: 'esm', write: false }).outputFiles[0].text;
+const page = `<!doctype html><meta charset=utf-8><script type=module src=/page.js></script>
+<body data-node="${node}" data-token="${token}"><main>${html}</main>`;
+const server = createServer(async (request, answer) => {
+  if (request.url === '/report') server.emit('report', await text(request));
+  const isScript = request.url === '/page.js';
+  answer.writeHead(200, { 'Content-Type': isScript ? 'text/javascript' : 'text/html' }).end(isScript ? script : page);
+}).listen(0, '127.0.0.1');
+await once(server, 'listening');
+const flags = ['--headless=new', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--no-first-run',
+  '--disable-background-networking', '--disable-component-update', `--user-data-dir=${process.cwd()}/profile`];
+const browser = spawn('chromium', [...flags, `http://127.0.0.1:${server.address().port}/`], { stdio: 'ignore' });
+const ended = once(browser, 'exit');
+try {
+  assert.deepEqual(await once(server, 'report', { signal: AbortSignal.timeout(90_000) }), ['ok']);
+} finally {
+  browser.kill();
+  await ended;
+  server.close();
+  server.closeAllConnections();
+}
+console.log('The package is type-checked, renders on a server, and works in a browser.');

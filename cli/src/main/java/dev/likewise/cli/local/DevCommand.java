@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs several regions in one process, with real sockets and disks, until Ctrl-C.",
             "Prints their addresses, three commands to try, and 'ready' when all take requests.",
-            "The first region's HTTP address has a page that shows all of them."
+            "The first region's HTTP address has a page that shows all of them, and /example has a page with hearts."
         },
         footer = {
             "",
@@ -165,6 +165,9 @@ public final class DevCommand extends BaseCommand {
             output.table(ports);
             output.line("");
         }
+        output.line("A page with hearts:  " + nodes.get(0).http() + "/example");
+        output.line("All regions:         " + nodes.get(0).http() + "/");
+        output.line("");
         linesToCopy(nodes).forEach(output::line);
         output.line("ready");
     }

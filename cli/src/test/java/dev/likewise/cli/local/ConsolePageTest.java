@@ -91,6 +91,28 @@ class ConsolePageTest {
     }
 
     @Test
+    void theExamplePageFitsAPhoneAndTakesALikeFromTheKeyboard() {
+        String heart = "document.querySelector('like-button').shadowRoot.querySelector('button')";
+        size(390, 844);
+        try {
+            browser.open(console("example"));
+            browser.awaitTrue(heart + ".ariaLabel === 'Like the sunrise, 0'");
+            assertThat(browser.script("return document.documentElement.scrollWidth"))
+                    .isEqualTo(390L);
+
+            new Actions(browser.driver()).sendKeys(Keys.TAB, Keys.SPACE).perform();
+
+            browser.awaitTrue(
+                    "fetch('/v1/posts/dev-sunrise/likes', { cache: 'no-store' }).then((answer) => answer.json())"
+                            + ".then(({ count }) => { globalThis.counted = count; }) && globalThis.counted === 1");
+            browser.reload();
+            browser.awaitTrue(heart + ".ariaLabel === 'Like the sunrise, 1' && " + heart + ".ariaPressed === 'true'");
+        } finally {
+            command("Emulation.clearDeviceMetricsOverride", Map.of());
+        }
+    }
+
+    @Test
     void aLikeInOneRegionTicksInTheOthers() {
         open("#post=ticks");
         browser.awaitTrue(COUNTS + " === '0 0 0'");

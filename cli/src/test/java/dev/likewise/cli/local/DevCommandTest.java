@@ -33,6 +33,7 @@ class DevCommandTest {
 
             assertThat(last).isEqualTo("ready");
             assertThat(lines.get(0)).matches("REGION +NODE +HTTP +ADMIN +GOSSIP");
+            assertThat(lines).contains("A page with hearts:  " + lines.get(1).split(" +")[2] + "/example");
             assertThat(toCopy.get(0)).contains("likewise like dev-sunrise --user you --url http://127.0.0.1:");
             assertThat(toCopy.get(1)).contains("likewise link us --cut --for 30s --admin http://127.0.0.1:");
             assertThat(toCopy.get(2)).contains("likewise vector dev-sunrise --watch --url http://127.0.0.1:");

@@ -206,11 +206,13 @@ public final class NodeHttp implements AutoCloseable {
         return all;
     }
 
-    /** The additional routes for the console that shows all nodes of this process. */
+    /** The additional routes of {@code dev}: the console that shows all nodes of this process, and an example. */
     private static List<RouteSpec> developmentRoutes(Neighbours neighbours) {
         return with(
                 Console.DEVELOPMENT.routes(),
-                List.of(RouteSpec.get(RegionsMount.ROOT, new RegionsMount(neighbours)::list)));
+                List.of(
+                        RouteSpec.get(RegionsMount.ROOT, new RegionsMount(neighbours)::list),
+                        StaticResource.EXAMPLE_PAGE));
     }
 
     /** The public port's table. A test compares it with {@code openapi.yaml}. */

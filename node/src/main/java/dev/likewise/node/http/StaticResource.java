@@ -30,6 +30,13 @@ final class StaticResource implements Route {
     static final RouteSpec CLIENT_MODULE =
             publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
 
+    /** {@code GET /example}: a page with hearts. Only {@code dev} serves it. */
+    static final RouteSpec EXAMPLE_PAGE = RouteSpec.get(
+            "/example",
+            Media.HTML,
+            new StaticResource(
+                    inJar("example.html"), Media.HTML.type() + "; charset=utf-8", "Cache-Control", "no-cache"));
+
     private final Form plain;
     private final Form packed;
 

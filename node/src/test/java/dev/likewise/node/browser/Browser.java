@@ -43,16 +43,22 @@ public final class Browser
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
+    private final String[] flags;
     private Path profile;
     private ChromeDriver driver;
     private ConsoleLines console;
     private String test = "";
 
+    /** @param flags further flags of the browser */
+    public Browser(String... flags) {
+        this.flags = flags.clone();
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         Chromium.require();
         profile = Files.createTempDirectory("likewise-browser-");
-        driver = Chromium.start(profile);
+        driver = Chromium.start(profile, flags);
         driver.manage().timeouts().pageLoadTimeout(Duration.ofSeconds(60)).scriptTimeout(Duration.ofSeconds(60));
         console = new ConsoleLines(driver.manage().logs());
     }

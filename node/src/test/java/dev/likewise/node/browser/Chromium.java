@@ -51,8 +51,9 @@ final class Chromium {
      * for itself.
      *
      * @param profile an empty directory for all that the browser keeps
+     * @param flags further flags of the browser
      */
-    static ChromeDriver start(Path profile) {
+    static ChromeDriver start(Path profile, String... flags) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(BINARY.orElseThrow().toString());
         options.addArguments(
@@ -67,6 +68,7 @@ final class Chromium {
                 "--disable-sync",
                 "--window-size=1280,900",
                 "--user-data-dir=" + profile);
+        options.addArguments(flags);
         LoggingPreferences logged = new LoggingPreferences();
         logged.enable(LogType.BROWSER, Level.ALL);
         options.setCapability(ChromeOptions.LOGGING_PREFS, logged);

@@ -2,6 +2,8 @@ package dev.likewise.node.browser;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -10,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
 
 /**
  * A site of its own on a free port of loopback: an origin other than that of any node, as pages in earnest have. Serves what
@@ -24,11 +27,20 @@ public final class PageServer implements AutoCloseable {
 
     /** @param folder of the class path, from its root; its files are served under their names */
     public PageServer(String folder) {
+        this(folder, null);
+    }
+
+    /** @param tls the certificate of a site on HTTPS; null for plain HTTP */
+    public PageServer(String folder, SSLContext tls) {
         this.folder = folder;
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server = tls == null ? HttpServer.create(address, 0) : HttpsServer.create(address, 0);
         } catch (IOException e) {
             throw new AssertionError(e);
+        }
+        if (server instanceof HttpsServer secure) {
+            secure.setHttpsConfigurator(new HttpsConfigurator(tls));
         }
         server.createContext("/", this::answer);
         server.start();
@@ -36,7 +48,8 @@ public final class PageServer implements AutoCloseable {
 
     /** As a browser sends it in {@code Origin}. */
     public String origin() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
+                + server.getAddress().getPort();
     }
 
     /** Puts a document there, of the type that its ending says, else HTML. */

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -26,12 +27,17 @@ final class TestCertificate {
     private final String certificate;
     private final String key;
     private final SSLContext trusting;
+    private final SSLContext serving;
 
     private TestCertificate(KeyStore store) throws GeneralSecurityException, IOException {
         X509Certificate own = (X509Certificate) store.getCertificate(ALIAS);
         certificate = pem("CERTIFICATE", own.getEncoded());
         key = pem("PRIVATE KEY", store.getKey(ALIAS, PASSWORD).getEncoded());
         trusting = trusting(own);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, PASSWORD);
+        serving = SSLContext.getInstance("TLS");
+        serving.init(keys.getKeyManagers(), null, null);
     }
 
     /** Makes one; takes a second. */
@@ -126,6 +132,11 @@ final class TestCertificate {
 
     String key() {
         return key;
+    }
+
+    /** For another server with this certificate. */
+    SSLContext serving() {
+        return serving;
     }
 
     /** For clients that trust this certificate and no other. */

@@ -407,6 +407,17 @@ export const tests = {
     equal(opened.length, 1, 'sockets');
   },
 
+  async whoSignsInElsewhereAndComesBackGetsASocket() {
+    let token = null;
+    const { clock, client, opened } = following({ token: () => token });
+    client.focus('p');
+    await clock.advance(1_000);
+    token = 't1';
+    document.dispatchEvent(new Event('visibilitychange'));
+    await clock.advance(1_000);
+    equal(opened.length, 1, 'sockets');
+  },
+
   async anotherRegionMeansAnotherSocket() {
     const { clock, net, client, opened } = await greeted({ url: [US, EU] });
     net.dead.add(US);

@@ -207,7 +207,7 @@ export const tests = {
     all.first((request) => isVisit(request) && !request.body, () => answer(403, { type: '/problems/work-required', challenge, bits: 14 }));
     all.client.like('p');
     let turns = 0;
-    const timer = setInterval(() => { turns += 1; }, 0);
+    const timer = setInterval(() => { turns += Number(all.net.requests.filter(isVisit).length === 1); }, 0);
     while (all.net.taps.length === 0) await all.clock.advance(0);
     clearInterval(timer);
     const said = JSON.parse(all.net.requests.filter(isVisit)[1].body);

@@ -7,21 +7,22 @@ import { Shop } from './Shop.js';
 const { node, token } = document.body.dataset as { node: string; token: string };
 const report = (text: string) => fetch('/report', { method: 'POST', body: text });
 const shop = (account: string | null) => <StrictMode><Shop token={account} /></StrictMode>;
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const button = () => document.querySelector('button')!;
 
 async function until(what: string, condition: () => boolean | Promise<boolean>) {
   const end = performance.now() + 30_000;
   while (!(await condition())) {
     if (performance.now() > end) throw new Error(`not so: ${what}; the page has ${document.body.innerHTML}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await pause(50);
   }
 }
 
 const shows = (text: string) => until(text, () => button().textContent === text);
 
 const nodeSays = (count: number, liked: boolean) => until(`the node counts ${count}, the account likes it: ${liked}`, async () => {
-  const answer = await fetch(`${node}/v1/posts/teapot/likes`, { headers: { Authorization: `Bearer ${token}` } });
-  const said = await answer.json();
+  const answer = await fetch(`${node}/v1/likes?posts=teapot`, { headers: { Authorization: `Bearer ${token}` } });
+  const said = (await answer.json()).posts.teapot;
   return said.count === count && said.liked === liked;
 });
 
@@ -41,6 +42,7 @@ async function shopAndSignIn() {
   // The account's other device. Only the socket can tell of it.
   await fetch(`${node}/v1/me/likes/teapot`, { method: 'DELETE', headers: { Authorization: `Bearer ${token}` } });
   await shows('♡ 0');
+  await pause(350); // a tap within 300 ms was meant for the heart as it was before
   button().click();
   await nodeSays(1, true);
 

@@ -16,7 +16,7 @@ const [node, token] = process.argv.slice(2);
 const packed = (file) => readFileSync(`node_modules/@likewise/web/${file}`, 'utf8');
 
 assert.match(packed('LICENSE'), /Apache License/);
-assert.equal(packed('likewise.js'), await (await fetch(`${node}/likewise.js`)).text(), 'the node serves another file');
+assert.ok(packed('likewise.js') === await (await fetch(`${node}/likewise.js`)).text(), 'the node serves another file');
 
 writeFileSync('Shop.tsx', /```tsx\n(.*?)```/s.exec(packed('README.md'))[1].replace('http://127.0.0.1:8080', node));
 execFileSync('node_modules/.bin/tsc', { stdio: 'inherit' });

@@ -12,6 +12,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -22,6 +24,7 @@ public final class PageServer implements AutoCloseable {
     private static final Map<String, String> TYPES = Map.of("js", "text/javascript", "json", "application/json");
 
     private final HttpServer server;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final String folder;
     private final Map<String, byte[]> pages = new ConcurrentHashMap<>();
 
@@ -42,6 +45,8 @@ public final class PageServer implements AutoCloseable {
         if (server instanceof HttpsServer secure) {
             secure.setHttpsConfigurator(new HttpsConfigurator(tls));
         }
+        // A browser opens connections before it needs them. With TLS, each of those blocks a thread.
+        server.setExecutor(threads);
         server.createContext("/", this::answer);
         server.start();
     }
@@ -80,5 +85,6 @@ public final class PageServer implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
+        threads.shutdownNow();
     }
 }

@@ -91,15 +91,18 @@ class VisitorPageTest {
 
     /** Starts the node with these lines of settings, and publishes the README's page for it. */
     private void start(int port, String... settings) throws IOException {
-        Path file = Files.writeString(dir.resolve("settings"), String.join("\n", settings));
+        // All in one file, because they are only valid together.
+        Path file = Files.writeString(
+                dir.resolve("settings"), """
+                tls-cert-file=%1$s/cert.pem
+                tls-key-file=%1$s/key.pem
+                cors-origins=%2$s
+                """.formatted(keys, blogOrigin()) + String.join("\n", settings));
         NodeConfig config = cluster.config("us")
                 .with("found", "true")
                 .with("chaos", "false")
-                .with("http", "0.0.0.0:" + port)
-                .with("tls-cert-file", keys.resolve("cert.pem").toString())
-                .with("tls-key-file", keys.resolve("key.pem").toString())
-                .with("cors-origins", blogOrigin())
-                .with("config", file.toString());
+                .with("config", file.toString())
+                .with("http", "0.0.0.0:" + port);
         node = cluster.start(config);
         Matcher lines = Pattern.compile("```html\\R(.*?)```", Pattern.DOTALL).matcher(Files.readString(README));
         assertThat(lines.find()).isTrue();
@@ -118,6 +121,8 @@ class VisitorPageTest {
 
     /** Taps, and waits until page and node agree on the result. */
     private void tap(Browser browser, int count, boolean full) {
+        // A tap within 300 ms after a heart has turned was meant for the heart as it was before.
+        browser.script("return new Promise((seen) => setTimeout(seen, 350))");
         browser.click("like-button");
         awaitHeart(browser, count, full);
         awaitCount(count);

@@ -60,6 +60,7 @@ const CLOCK_STEP = 1_000; // a larger difference means that the clock was set, o
 const MINUTE = 60_000;
 const VISITOR_KEY_WAIT = 10_000; // how long a visitor's tap waits for a node to get the key of its token
 const RECENT_MAX = 16; // posts of a visitor's last taps; a session has no more
+const WORK_SLICE = 8; // how long the proof of work runs before the page gets a turn
 const WORK_BATCH = 64; // hashes that are asked for together
 const WORK_TRIES = 3; // a challenge may expire while a slow phone works on it
 
@@ -534,17 +535,25 @@ class Live {
   }
 }
 
-/**
- * Finds a nonce, so that SHA-256 of `challenge:nonce` begins with `bits` zero bits (at most 32). The browser delivers
- * each hash as a task of its own, so the page draws and takes input meanwhile.
- */
+/** Lets the page draw and take input. Not by a timer, because browsers slow down the timers of hidden tabs. */
+const letThePageRun = () => new Promise((resolve) => {
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = () => resolve(port1.close());
+  port2.postMessage(null);
+});
+
+/** Finds a nonce, so that SHA-256 of `challenge:nonce` begins with `bits` zero bits (at most 32). */
 async function proveWork({ challenge, bits }) {
   const encoder = new TextEncoder();
   const hash = (nonce) => crypto.subtle.digest('SHA-256', encoder.encode(`${challenge}:${nonce}`));
+  let since = performance.now();
   for (let first = 0; ; first += WORK_BATCH) {
     const hashes = await Promise.all(Array.from({ length: WORK_BATCH }, (_, i) => hash(first + i)));
     const found = hashes.findIndex((bytes) => Math.clz32(new DataView(bytes).getUint32(0)) >= bits);
     if (found >= 0) return { challenge, nonce: `${first + found}` };
+    if (performance.now() - since < WORK_SLICE) continue;
+    await letThePageRun(); // Chromium delivers hashes without giving the page a turn
+    since = performance.now();
   }
 }
 

@@ -51,6 +51,7 @@ const FRAME_BYTES = 48; // bytes of a message without its posts
 const SAID_BYTES = 1_024; // every node accepts this size; used if the node names no limit
 const PROBE_MIN = 2_000; // the shortest wait before a failed region is pinged
 const STEADY = 30_000; // a socket that works for this long is steady; a greeting is not enough
+const LATE = 500; // a first socket that takes longer may have missed a tap on another device
 const SILENT_BEATS = 3; // after so many missed heartbeats, the socket is lost
 const REACTION = 300; // the time until a user sees that a heart has changed
 const SOCKETLESS = 300_000; // the wait before the next attempt if sockets are blocked
@@ -384,6 +385,7 @@ class Live {
   #silentMs = Infinity; // a working node sends a message within this time
   #silence = null; // the timer for that limit
   #missed = false; // there was a time without a socket
+  #wantedAt = null; // since when the client has tried to get a socket
   #saying = null; // the timer that sends a changed focus to the node
 
   constructor(o, hooks) {
@@ -429,6 +431,7 @@ class Live {
   async #open() {
     if (this.#closed || this.#opening || !this.#o.sockets || !this.#o.WebSocket) return;
     this.#opening = true;
+    this.#wantedAt ??= this.#o.now();
     try {
       const address = await this.#hooks.address();
       if (this.#closed || !address) return;
@@ -462,7 +465,7 @@ class Live {
 
   #take(frame) {
     if (frame.type === 'hello') {
-      if (this.#missed) this.#hooks.missed();
+      if (this.#missed || this.#o.now() - this.#wantedAt > LATE) this.#hooks.missed();
       this.#missed = false;
       this.#silentMs = SILENT_BEATS * asLimit(frame.beat_ms, Infinity);
       this.#greetedAt = this.#o.now();

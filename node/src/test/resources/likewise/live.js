@@ -466,6 +466,16 @@ export const tests = {
     equal(states.p.liked, true, 'liked');
   },
 
+  async whatWasTappedElsewhereBeforeALateFirstSocketIsRead() {
+    const { clock, net, client, opened, states } = following();
+    client.focus('p');
+    await clock.advance(1_000);
+    net.liked.add('p');
+    opened[0].say(hello);
+    await clock.advance(100);
+    equal(states.p.liked, true, 'liked');
+  },
+
   async aSocketThatIsSwallowedIsNoticed() {
     const { clock, net, opened, states } = await greeted({ random: () => 1, retryMinMs: 100 });
     opened[0].say({ ...hello, beat_ms: 15_000 });

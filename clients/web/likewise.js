@@ -434,7 +434,7 @@ class Live {
     this.#wantedAt ??= this.#o.now();
     try {
       const address = await this.#hooks.address();
-      if (this.#closed || !address) return;
+      if (this.#closed) return;
       const socket = new this.#o.WebSocket(...address);
       // A dropped socket may still deliver events.
       socket.onmessage = ({ data }) => {
@@ -691,6 +691,7 @@ export class Likewise {
   #focus = new Set(); // oldest first
   #token; // undefined until it is fetched; null if not signed in
   #renewing = null;
+  #watchesAnonymously = false; // the last socket was opened without a user
   #visitor;
   #visitorTaps = new Set(); // the requests of the visitor's taps that have no answer yet
   #adopting = null;
@@ -1243,7 +1244,8 @@ export class Likewise {
       this.#adopt();
       if (this.#token === null) return;
       if (before === null) this.#readAllAgain(); // the user has signed in
-      this.#live.update();
+      if (this.#watchesAnonymously) this.#live.restart();
+      else this.#live.update();
     };
     this.#renewing ??= renew().finally(() => { this.#renewing = null; });
     return this.#renewing;
@@ -1292,12 +1294,13 @@ export class Likewise {
 
   /** Sockets have no headers in a browser: a token goes among the subprotocols, a user into the query. */
   async #socketAddress() {
-    const { token, user } = this.#o;
+    const { user } = this.#o;
     if (this.#token === undefined) await this.#renew();
     const bearer = this.#token || this.#visitor.token;
-    if (token !== null && !bearer) return null; // nodes with tokens refuse anonymous sockets
     const url = `${this.region.replace(/^http/, 'ws')}/v1/live`;
-    if (!bearer) return [user === null ? url : `${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
+    this.#watchesAnonymously = !this.#isSomebody();
+    if (this.#watchesAnonymously) return [url, ['likewise.v1', 'likewise.anonymous']];
+    if (!bearer) return [`${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
     const encoded = btoa(bearer).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
     return [url, ['likewise.v1', `likewise.bearer.${encoded}`]];
   }

@@ -395,19 +395,19 @@ export const tests = {
     equal(opened.length, 2, 'sockets when somebody looks again');
   },
 
-  async whoHasNotSignedInHasNoSocketUntilThen() {
+  async whoHasNotSignedInWatchesAnonymouslyUntilThen() {
     let token = null;
     const { clock, client, opened } = following({ token: () => token });
     client.focus('p');
-    await clock.advance(60_000);
-    equal(opened.length, 0, 'sockets');
+    await clock.advance(1_000);
+    equal(opened.map(({ protocols }) => protocols[1]), ['likewise.anonymous']);
     token = 't1';
     client.like('p');
     await clock.advance(1_000);
-    equal(opened.length, 1, 'sockets');
+    equal([opened[0].closed, opened.at(-1).protocols[1]], [true, 'likewise.bearer.dDE']);
   },
 
-  async whoSignsInElsewhereAndComesBackGetsASocket() {
+  async whoSignsInElsewhereAndComesBackGetsAnotherSocket() {
     let token = null;
     const { clock, client, opened } = following({ token: () => token });
     client.focus('p');
@@ -415,7 +415,7 @@ export const tests = {
     token = 't1';
     document.dispatchEvent(new Event('visibilitychange'));
     await clock.advance(1_000);
-    equal(opened.length, 1, 'sockets');
+    equal(opened.map(({ protocols }) => protocols[1]), ['likewise.anonymous', 'likewise.bearer.dDE']);
   },
 
   async anotherRegionMeansAnotherSocket() {

@@ -64,6 +64,21 @@ class LiveAuthTest {
     }
 
     @Test
+    void whoSaysThatThereIsNoTokenMayWatchAndNothingElse() {
+        try (SocketClient client = SocketClient.to(running, "", "likewise.v1", "likewise.anonymous")) {
+            assertThat(client.next("hello").has("user")).isFalse();
+            assertThat(client.subscribe("p").next("count").get("post").asText()).isEqualTo("p");
+            assertThat(client.tap("like", "p", "k1")
+                            .until("error")
+                            .get("status")
+                            .asInt())
+                    .isEqualTo(401);
+            assertThat(client.send(auth(TestTokens.forEver("u1", ""))).closeCode())
+                    .isEqualTo(4403);
+        }
+    }
+
+    @Test
     void nothingElseMayComeFirst() {
         try (SocketClient client = SocketClient.to(running, "").subscribe("p")) {
             assertThat(client.closeCode()).isEqualTo(4401);

@@ -522,7 +522,8 @@ class DigestsTest implements TestCluster.Listener {
     @Test
     void nothingIsPurgedWhileSomethingIsCompared() {
         start(new PurgeSettings(0, 1, 100), new Rules(), A, B);
-        someLikes();
+        cluster.step(A, Steps.like("p1", "u1"));
+        cluster.deliverAll();
         RegisterKey gone = RegisterKey.like("p1", "nobody");
         assertThat(asked().frame().hasDigest()).isTrue();
         cluster.step(A, Steps.unlike("p1", "nobody"));

@@ -134,7 +134,7 @@ class RemoteRecordsTest {
         assertThat(outcome.commit()).isEmpty();
         assertThat(outcome.faults()).hasSize(1);
         assertThat(outcome.faults().get(0).kind()).isEqualTo(Outcome.Fault.Kind.RECORD_UNREADABLE);
-        assertThat(outcome.faults().get(0).detail()).contains("add up to 7");
+        assertThat(outcome.faults().get(0).detail()).contains("a user who counts more than once");
         assertThat(b.columns("p").isEmpty()).isTrue();
     }
 

@@ -31,6 +31,9 @@ public final class LiveApi {
     private static final String PROTOCOL = "likewise.v1";
     private static final String PROTOCOL_FIELD = "Sec-WebSocket-Protocol";
 
+    /** Offered beside the protocol by a client that will send no token. It sees what an event stream shows. */
+    private static final String ANONYMOUS = "likewise.anonymous";
+
     private final LiveHub hub;
     private final RateLimits rates;
     private final Cors cors;
@@ -92,7 +95,8 @@ public final class LiveApi {
 
         @Override
         public void handle(Request request, Responder responder) {
-            LiveSocket socket = new LiveSocket(hub, rates, request);
+            boolean anonymous = WebSocket.offered(request).contains(ANONYMOUS);
+            LiveSocket socket = new LiveSocket(hub, rates, request, anonymous);
             responder.respond(WebSocket.accept(
                     request, protocol(request), socket, hub.settings().messageBytesMax()));
         }

@@ -55,6 +55,9 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     /** The request that opened the socket. It holds the current caller. */
     private final Request request;
 
+    /** Whether the client has said that it has no token, and only watches. */
+    private final boolean anonymous;
+
     private final KeyedLock<String> posts = new KeyedLock<>();
     private WebSocket socket;
     private Viewing viewing;
@@ -67,12 +70,13 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private boolean flushQueued;
     private boolean over;
 
-    LiveSocket(LiveHub hub, RateLimits rates, Request request) {
+    LiveSocket(LiveHub hub, RateLimits rates, Request request, boolean anonymous) {
         this.hub = hub;
         this.services = hub.services();
         this.rates = rates;
         this.credentials = services.credentials();
         this.request = request;
+        this.anonymous = anonymous && request.caller().user() == null;
     }
 
     @Override
@@ -85,7 +89,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         socket = opened;
         hub.counters().socket(1);
         viewing = new Viewing(hub, this::user, socket, this);
-        tokenMissing = credentials.areMissing(request);
+        tokenMissing = !anonymous && credentials.areMissing(request);
         if (tokenMissing) {
             CompletableFuture.delayedExecutor(AUTH_SECONDS, TimeUnit.SECONDS, socket.loop())
                     .execute(this::requireToken);
@@ -198,7 +202,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         if (over) {
             return;
         }
-        if (user() != null && !user().equals(caller.user())) {
+        if (anonymous || (user() != null && !user().equals(caller.user()))) {
             socket.close(WebSocket.FORBIDDEN, "another user's token (expected: the same user, or another socket)");
             return;
         }

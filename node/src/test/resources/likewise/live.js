@@ -395,16 +395,27 @@ export const tests = {
     equal(opened.length, 2, 'sockets when somebody looks again');
   },
 
-  async whoHasNotSignedInHasNoSocketUntilThen() {
+  async whoHasNotSignedInWatchesAnonymouslyUntilThen() {
     let token = null;
     const { clock, client, opened } = following({ token: () => token });
     client.focus('p');
-    await clock.advance(60_000);
-    equal(opened.length, 0, 'sockets');
+    await clock.advance(1_000);
+    equal(opened.map(({ protocols }) => protocols[1]), ['likewise.anonymous']);
     token = 't1';
     client.like('p');
     await clock.advance(1_000);
-    equal(opened.length, 1, 'sockets');
+    equal([opened[0].closed, opened.at(-1).protocols[1]], [true, 'likewise.bearer.dDE']);
+  },
+
+  async whoSignsInElsewhereAndComesBackGetsAnotherSocket() {
+    let token = null;
+    const { clock, client, opened } = following({ token: () => token });
+    client.focus('p');
+    await clock.advance(1_000);
+    token = 't1';
+    document.dispatchEvent(new Event('visibilitychange'));
+    await clock.advance(1_000);
+    equal(opened.map(({ protocols }) => protocols[1]), ['likewise.anonymous', 'likewise.bearer.dDE']);
   },
 
   async anotherRegionMeansAnotherSocket() {
@@ -451,6 +462,16 @@ export const tests = {
     await clock.advance(1_000);
     net.liked.add('p');
     opened[1].say(hello);
+    await clock.advance(100);
+    equal(states.p.liked, true, 'liked');
+  },
+
+  async whatWasTappedElsewhereBeforeALateFirstSocketIsRead() {
+    const { clock, net, client, opened, states } = following();
+    client.focus('p');
+    await clock.advance(1_000);
+    net.liked.add('p');
+    opened[0].say(hello);
     await clock.advance(100);
     equal(states.p.liked, true, 'liked');
   },

@@ -23,6 +23,9 @@ public final class Relation {
     /** (PURGED_COLUMN, hash of a subject) has no members. Its columns are the last values of purged columns. */
     public static final int PURGED_COLUMN = 6;
 
+    /** (ADOPTED_BY, visitor, a hash of the account): the account gets the visitor's likes. The oldest register counts. */
+    public static final int ADOPTED_BY = 7;
+
     /** The member that holds a post's base count. Unicode reserves U+10FFFF for internal use; it sorts last. */
     public static final String UNKNOWN_LIKERS = "\uDBFF\uDFFF";
 

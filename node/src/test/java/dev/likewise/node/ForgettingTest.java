@@ -95,6 +95,8 @@ class ForgettingTest {
         send(eu, "PUT", "/v1/posts/p2/settings", "any", "{\"author\":\"" + USER + "\",\"hide_count\":false}");
         send(eu, "PUT", "/v1/posts/" + POST + "/settings", "any", "{\"author\":\"ann\",\"hide_count\":true}");
         DatedTaps.write(eu.taps(), List.of(new Dated(RegisterKey.base(POST), 500, HybridTimestamp.ofMicros(1))));
+        RegisterKey adoption = new RegisterKey(new Subject(Relation.ADOPTED_BY, USER), "mark");
+        DatedTaps.write(eu.taps(), List.of(new Dated(adoption, 1, HybridTimestamp.ofMicros(1))));
         cluster.awaitConverged();
         // A backup flushes, so the names are in table files too.
         for (Node node : nodes) {
@@ -137,12 +139,16 @@ class ForgettingTest {
                                 OF_POST.order())))
                 .allMatch(stored -> stored.isNone())));
         cluster.awaitConverged();
+        // The first scrub of eu cannot write its note.
+        Path obstacle = Files.createDirectory(dir.resolve("eu/scrubbed.new"));
         moveClocks(DAY.multipliedBy(9).plusMinutes(20));
         for (Node node : nodes) {
             eventually(() -> assertThat(feed(node)).doesNotContain(USER, POST));
-            eventually(() -> assertThat(dir.resolve(node.view().self().region()).resolve("scrubbed"))
-                    .exists());
         }
+        eventually(() -> assertThat(List.of(dir.resolve("us/scrubbed"), dir.resolve("ap/scrubbed")))
+                .allMatch(Files::exists));
+        eventually(() -> assertThat(us.view().health().toString()).contains("eu/eu-1 keeps forgotten names"));
+        Files.delete(obstacle);
         moveClocks(DAY.plusMillis(stated));
 
         awaitStates(State.GONE);
@@ -152,6 +158,8 @@ class ForgettingTest {
             assertThat(count(node, "p1")).isOne();
         }
         assertThat(filesWithAName(dir.resolve("old-us"))).isNotEmpty();
+
+        eventually(() -> assertThat(us.view().health().toString()).doesNotContain("forgotten names"));
 
         // The names may be used again.
         eventually(() -> send(eu, "POST", "/v1/posts/" + POST + "/likes", USER, ""));

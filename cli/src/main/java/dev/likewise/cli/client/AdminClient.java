@@ -6,6 +6,7 @@ import dev.likewise.node.api.DumpLine;
 import dev.likewise.node.api.DumpLine.Outcome;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
@@ -71,6 +72,18 @@ public final class AdminClient implements AutoCloseable {
 
     public Answer<NodeStatus> status() {
         return caller.send(get("v1", "admin", "status"), NodeStatus.class);
+    }
+
+    /** The health of the whole cluster; empty from a version that does not judge it. */
+    public Optional<Answer<Health>> health() {
+        try {
+            return Optional.of(caller.send(get("v1", "admin", "health"), Health.class));
+        } catch (Refused e) {
+            if (e.status() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** The node's links. */

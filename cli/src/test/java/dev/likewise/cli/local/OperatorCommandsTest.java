@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.local.LocalCluster.Hosts;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,13 +24,16 @@ class OperatorCommandsTest {
     @Test
     void theyReadWhatRealNodesSay() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             String replica = us.node().view().self().toString();
 
-            CommandRun status = CommandRun.of("status", "--admin", us.admin());
+            CommandRun status = await().atMost(Duration.ofSeconds(60))
+                    .until(
+                            () -> CommandRun.of("status", "--admin", us.admin()),
+                            run -> run.out().startsWith("Everything is right\nNo data is in danger."));
             assertThat(status.exitCode()).as(status.toString()).isEqualTo(ExitCode.OK);
-            assertThat(status.lines().get(0)).startsWith(replica + " of cluster dev, ");
+            assertThat(status.lines().get(3)).startsWith(replica + " of cluster dev, ");
             assertThat(status.lines()).contains("ready").contains("members     2 active, 0 retired");
             assertThat(status.out()).containsPattern("link +eu/eu-1/\\S+ up, ");
 
@@ -58,7 +63,7 @@ class OperatorCommandsTest {
     @Test
     void explainSaysWhichTapWinsAcrossACutAndThatAllAgreeAfterIt() {
         try (LocalCluster cluster = new LocalCluster(dir)) {
-            cluster.start(List.of("us", "eu"), 1, "127.0.0.1", false, Ports.of(0, 2), Time.SYSTEM);
+            cluster.start(List.of("us", "eu"), 1, Hosts.LOOPBACK, Ports.of(0, 2), Time.SYSTEM);
             LocalNode us = cluster.nodes().get(0);
             LocalNode eu = cluster.nodes().get(1);
             String[] explain = {"explain", "p1", "u1", "--url", us.http(), "--url", eu.http()};

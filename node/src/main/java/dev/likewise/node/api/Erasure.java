@@ -72,7 +72,7 @@ public record Erasure(Kind kind, String id) {
     public static List<Erasure> namedBy(Subject subject) {
         return switch (subject.relation()) {
             case Relation.LIKE, Relation.AUTHOR, Relation.HIDES_COUNT -> List.of(new Erasure(Kind.POST, subject.id()));
-            case Relation.HIDES_COUNTS -> List.of(new Erasure(Kind.USER, subject.id()));
+            case Relation.HIDES_COUNTS, Relation.ADOPTED_BY -> List.of(new Erasure(Kind.USER, subject.id()));
             default -> List.of();
         };
     }

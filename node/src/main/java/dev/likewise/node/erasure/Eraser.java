@@ -109,6 +109,11 @@ public final class Eraser implements Erasures, AutoCloseable {
         scrubs.scheduleWithFixedDelay(scrubber::scrubIfDue, 1, 1, TimeUnit.SECONDS);
     }
 
+    /** Why the last scrub that was due has failed; empty if it has not. */
+    public Optional<String> scrubFailure() {
+        return scrubber.failure();
+    }
+
     @Override
     public CompletionStage<Orders> order(List<Erasure> erasures) {
         return on(requests, () -> {
@@ -255,6 +260,7 @@ public final class Eraser implements Erasures, AutoCloseable {
                 forRowsOf(id, Relation.LIKE, removing);
                 forRowsOf(id, Relation.AUTHOR, removing);
                 forMembersOf(new Subject(Relation.HIDES_COUNTS, id), removing);
+                forMembersOf(new Subject(Relation.ADOPTED_BY, id), removing);
             } else {
                 forMembersOf(Subject.post(id), removing);
                 forMembersOf(new Subject(Relation.AUTHOR, id), removing);

@@ -26,9 +26,16 @@ final class StaticResource implements Route {
     /** {@code GET /live.schema.json}: the messages of sockets, {@code docs/live.schema.json} in the sources. */
     static final RouteSpec LIVE_SCHEMA = publicFile("live.schema.json", Media.SCHEMA, Media.SCHEMA.type());
 
-    /** {@code GET /likewise.js}: likes and counts for pages, see {@code docs/clients.md} in the sources. */
+    /** {@code GET /likewise.js}: likes and counts for pages, {@code clients/web/likewise.js} in the sources. */
     static final RouteSpec CLIENT_MODULE =
             publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
+
+    /** {@code GET /example}: a page with hearts. Only {@code dev} serves it. */
+    static final RouteSpec EXAMPLE_PAGE = RouteSpec.get(
+            "/example",
+            Media.HTML,
+            new StaticResource(
+                    inJar("example.html"), Media.HTML.type() + "; charset=utf-8", "Cache-Control", "no-cache"));
 
     private final Form plain;
     private final Form packed;

@@ -17,6 +17,7 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
@@ -87,6 +88,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             (pending, completion) -> pending.executor().execute(completion);
     final AtomicInteger refusedTaps = new AtomicInteger();
     volatile Accepted accepted = Accepted.TAKEN;
+    final AtomicInteger memberScans = new AtomicInteger();
     volatile boolean clockWrong;
     volatile boolean busy;
     volatile boolean failing;
@@ -161,12 +163,14 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         int d = weight - old.weight();
         Register register = CountingRule.tap(old, weight, time, new Stamp(time, SELF));
         registers.put(tap.key(), register);
+
+        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
+        PnVector after = before.with(SELF, before.column(SELF).plus(d));
+        columns.put(tap.key().subject(), after);
         if (d != 0) {
             watch.changed(tap.key(), tap.present());
         }
-        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
-        PnVector after = before.with(SELF, before.column(SELF).plus(d));
-        show(tap.key().subject(), after);
+        watch.changed(tap.key().subject());
         return new TapResult(d == 0 ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED, register, old, after);
     }
 
@@ -185,9 +189,11 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         RegisterKey key = RegisterKey.like(post, user);
         registers.put(
                 key, new Register(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
-        watch.changed(key, present);
+
         PnVector before = columns.getOrDefault(key.subject(), PnVector.EMPTY);
-        show(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
+        columns.put(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
+        watch.changed(key, present);
+        watch.changed(key.subject());
     }
 
     /** The other region's column of a post, as it stands. */
@@ -276,6 +282,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     @Override
     public synchronized List<PresentMember> members(Subject subject, String after, int max) {
         failIfTold();
+        memberScans.incrementAndGet();
         return registers.entrySet().stream()
                 .filter(register -> register.getKey().subject().equals(subject)
                         && register.getValue().present())
@@ -330,6 +337,32 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     @Override
     public ShardPlacement placement() {
         return new ShardPlacement(SHARDS, spread);
+    }
+
+    @Override
+    public Health health() {
+        Health.Trouble trouble = new Health.Trouble(
+                "LikewiseBackupOld",
+                Health.Level.WARNING,
+                List.of("us/us-1"),
+                "a summary",
+                "",
+                Health.Danger.AT_RISK,
+                "what it means",
+                "what to do",
+                List.of(new Health.Step("where", "a command")),
+                "likewisebackupold");
+        Health.NodeHealth node =
+                new Health.NodeHealth("us/us-1", self().toString(), trouble.level(), "takes taps", true, "");
+        return new Health(
+                node.node(),
+                trouble.level(),
+                "a headline",
+                trouble.danger(),
+                "data",
+                List.of(trouble),
+                List.of(node),
+                trouble.steps().get(0));
     }
 
     @Override

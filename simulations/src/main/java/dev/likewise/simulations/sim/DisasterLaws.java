@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -160,13 +161,15 @@ final class DisasterLaws implements World.Judge {
     }
 
     /**
-     * A tap was recovered. It keeps its time, or gets the next one if another tap has that time. At or below the
+     * A tap was recovered. It keeps its time, or gets the next free one if another tap has that time. At or below the
      * horizon it gets a later time, and then it may win over a newer tap.
      */
     void recovered(SimNode node, LostTaps.Tap tap, TapResult result) {
         HybridTimestamp before = tap.stamp().time();
         HybridTimestamp time = result.register().stamp().time();
-        if (result.kind() == TapResult.Kind.SUPERSEDED || time.equals(before) || time.equals(before.next())) {
+        if (result.kind() == TapResult.Kind.SUPERSEDED
+                || time.equals(before)
+                || time.equals(CountingRule.lastTime(result.before()).next())) {
             return;
         }
         int shard = world.shardOf(tap.key());

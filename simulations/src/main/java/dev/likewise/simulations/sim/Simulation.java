@@ -66,7 +66,8 @@ class Simulation {
 
     /** Asks nodes at random times to delete the columns of a post. They must know themselves when that is safe. */
     final void forgetPosts(Seeded random) {
-        for (int i = 0; i < FORGOTTEN_POSTS; i++) {
+        int requests = random.chance(50) ? FORGOTTEN_POSTS : 0;
+        for (int i = 0; i < requests; i++) {
             SimNode node = random.pick(world.nodes);
             Subject post = Subject.post("p" + random.below(world.plan.work().posts()));
             world.time.afterMillis(random.between(0, world.plan.safetyMillis()), () -> {

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -221,6 +222,25 @@ class ForgettingTest {
                         .get()
                         .setAside())
                 .isOne();
+    }
+
+    @Test
+    void aSlowClockDoesNotEndAnOrderWhileARegionIsAway() throws Exception {
+        cluster.awaitConverged();
+        Instant linked = Instant.now();
+        eventually(() -> assertThat(us.view().freshness().asOf()).isAfter(linked));
+        cutOff(true);
+        send(ap, "POST", "/v1/posts/p0/likes", USER, "");
+        // Both, because a node refuses taps if all its peers contradict its clock.
+        List.of(us, eu).forEach(node -> node.faults().orElseThrow().setClockOffsetMillis(-60_000));
+
+        us.erasures().order(List.of(OF_USER)).toCompletableFuture().get();
+
+        Awaitility.await().during(Duration.ofSeconds(2)).until(() -> states(us).get(0) == State.OPEN);
+        moveClocks(Duration.ZERO);
+        cutOff(false);
+        eventually(() -> assertThat(states(ap).get(0)).isEqualTo(State.REMOVED));
+        eventually(() -> assertThat(count(ap, "p0")).isZero());
     }
 
     private void cutOff(boolean cut) {

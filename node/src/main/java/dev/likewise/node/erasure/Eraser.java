@@ -59,6 +59,9 @@ public final class Eraser implements Erasures, AutoCloseable {
     /** A pass that leaves orders open is followed by a pause this many times as long. A cut may last for days. */
     private static final int PAUSE_FACTOR = 10;
 
+    /** A peer whose clock is far ahead keeps an order open for at most this long. */
+    private static final long AHEAD_MAX_MICROS = TimeUnit.HOURS.toMicros(1);
+
     private final Engine engine;
     private final ShardPlacement placement;
     private final SystemClock clock;
@@ -288,9 +291,23 @@ public final class Eraser implements Erasures, AutoCloseable {
         }
     }
 
-    /** Writes registers with the time of day, or just above their stamps if a clock was ahead. */
+    /**
+     * The time of day, or the newest time that this node has heard of a peer. With a slow clock, an order would look
+     * older than the last word of a region that is cut off, and would end without that region.
+     */
+    private HybridTimestamp now() {
+        long wall = clock.wallMicros();
+        long heard = engine.views().stream()
+                .flatMap(shard -> shard.heardUntil().values().stream())
+                .mapToLong(HybridTimestamp::micros)
+                .max()
+                .orElse(wall);
+        return HybridTimestamp.ofMicros(Math.max(wall, Math.min(heard, wall + AHEAD_MAX_MICROS)));
+    }
+
+    /** Writes registers with the time of {@link #now}, or just above their stamps if a clock was ahead. */
     private void write(List<RegisterKey> keys, int weight) throws InterruptedException {
-        HybridTimestamp now = HybridTimestamp.ofMicros(clock.wallMicros());
+        HybridTimestamp now = now();
         List<StoredRegister> held = engine.reads().registers(keys);
         List<Dated> taps = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {

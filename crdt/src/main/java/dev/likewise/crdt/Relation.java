@@ -29,6 +29,9 @@ public final class Relation {
     /** The member that holds a post's base count. Unicode reserves U+10FFFF for internal use; it sorts last. */
     public static final String UNKNOWN_LIKERS = "\uDBFF\uDFFF";
 
+    /** The start of the id of each user without an account (ADR 0029). */
+    public static final String VISITOR_PREFIX = "~visitor:";
+
     /** The only member in relations that are a yes-or-no flag of their subject. */
     public static final String FLAG = "yes";
 

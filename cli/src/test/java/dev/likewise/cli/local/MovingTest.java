@@ -235,6 +235,32 @@ class MovingTest {
         assertThat(fingerprint(exported)).isEqualTo(fingerprint(file));
     }
 
+    @Test
+    void theNewerBaseCountWinsAlsoIfItChangesNothing() throws IOException {
+        Node us = start(config("us"));
+
+        ok(run(us, "import", file("post,base_count,date\np,7,2020-01-01\np,0,2021-01-01\nq,7,2020-01-01\n")));
+        ok(run(us, "import", file("post,base_count,date\nq,7,2022-01-01\n")));
+        ok(run(us, "import", file("post,base_count,date\nq,5,2021-01-01\n")));
+
+        assertThat(List.of(count(us, "p"), count(us, "q"))).containsExactly(0L, 7L);
+    }
+
+    @Test
+    void anOldAuthorLosesToNewerSettingsAndAVisitorIsNoAuthor() throws IOException {
+        Node us = start(config("us"));
+        ok(run(us, "import", file(HEADER + "p,,2024-01-01,,hide_count\nq,new,2024-01-01,,author\n")));
+
+        CommandRun run = run(
+                us,
+                "import",
+                file(HEADER + "p,old,2020-01-01,,author\nq,old,2020-01-01,,author\nr,~visitor:x,2020-01-01,,author\n"));
+
+        assertThat(run.out()).containsPattern("overruled by a newer tap +2");
+        assertThat(run.err()).contains("line 4: user: a visitor cannot be an author");
+        assertThat(ok(run(us, "export")).out()).doesNotContain("old", "visitor");
+    }
+
     private NodeConfig config(String region) {
         NodeConfig config = NodeConfig.of("moving", region, region + "-1", dir.resolve(region))
                 .with("found", "true")

@@ -87,6 +87,9 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         if (user.equals(Relation.UNKNOWN_LIKERS)) {
             throw new IllegalArgumentException("user: U+10FFFF is reserved (for unknown likers, give a base_count)");
         }
+        if (setting.equals(AUTHOR) && user.startsWith(Relation.VISITOR_PREFIX)) {
+            throw new IllegalArgumentException("user: a visitor cannot be an author, because everybody sees authors");
+        }
         if (dateMicros < 0 || dateMicros > HybridTimestamp.MAX_MICROS) {
             throw new IllegalArgumentException("date: missing or out of range (expected: 1970 or later, until now)");
         }

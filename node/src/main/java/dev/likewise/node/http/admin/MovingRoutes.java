@@ -47,6 +47,12 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
     /** How far the clock of the source may be ahead. */
     private static final long SKEW_MILLIS = 1_000;
 
+    /** One change of a post's settings writes its author first, and its hidden count within this time. */
+    private static final long SAME_CHANGE_MILLIS = 60_000;
+
+    /** A post has several authors only after concurrent changes. */
+    private static final int AUTHORS_MAX = 100;
+
     private static final HeaderBlock LINES =
             HeaderBlock.of("Content-Type", "application/x-ndjson", "Cache-Control", "no-store");
 
@@ -126,12 +132,35 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
             } else if ((outcome == Outcome.MISSING || outcome == Outcome.OVERRULED)
                     && forgotten.test(line.key(), line.date())) {
                 outcome = Outcome.FORGOTTEN;
+            } else if (outcome == Outcome.MISSING && hasNewerAuthor(line)) {
+                outcome = Outcome.OVERRULED;
             } else if (outcome == Outcome.MISSING && tooOld) {
                 outcome = Outcome.TOO_OLD;
             }
             outcomes.add(outcome);
         }
         return outcomes;
+    }
+
+    /**
+     * Whether the post's settings are newer than an author's line. Each author has a register of its own, and "no author"
+     * has none. But each change of the settings also writes the register of the hidden count.
+     */
+    private boolean hasNewerAuthor(Dated line) {
+        Subject authors = line.key().subject();
+        if (authors.relation() != Relation.AUTHOR) {
+            return false;
+        }
+        RegisterKey hidden = new RegisterKey(new Subject(Relation.HIDES_COUNT, authors.id()), Relation.FLAG);
+        long changedMillis = reads.registers(List.of(hidden))
+                .get(0)
+                .register()
+                .stamp()
+                .time()
+                .millis();
+        return changedMillis > line.date().millis() + SAME_CHANGE_MILLIS
+                || reads.members(authors, "", AUTHORS_MAX).stream()
+                        .anyMatch(other -> other.register().since().compareTo(line.date()) > 0);
     }
 
     private static Outcome compare(Dated line, Register held) {
@@ -143,11 +172,18 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         return isLike && held.since().micros() != line.date().micros() ? Outcome.OTHER_DATE : Outcome.THERE;
     }
 
-    /** Writes the missing lines, and replaces their outcomes. A user may have tapped since {@link #judge}. */
+    /**
+     * Writes the missing lines, and replaces their outcomes. A user may have tapped since {@link #judge}. Also writes a
+     * base count that is there, because its date must win over older lines with other numbers.
+     */
     private void writeMissing(List<Dated> lines, List<Outcome> outcomes) {
+        BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(reads);
         List<Integer> places = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
-            if (outcomes.get(i) == Outcome.MISSING) {
+            Dated line = lines.get(i);
+            boolean confirmsBase =
+                    outcomes.get(i) == Outcome.THERE && line.key().isBase();
+            if (outcomes.get(i) == Outcome.MISSING || (confirmsBase && !forgotten.test(line.key(), line.date()))) {
                 places.add(i);
             }
         }

@@ -7,6 +7,7 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.http.auth.AuthSettings.Visitors;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
@@ -38,7 +39,7 @@ import java.util.Set;
  */
 public final class VisitorTokens {
     /** The start of each visitor's id. So the visitors of a post lie together in the store, and a list skips them. */
-    private static final String ID_PREFIX = "~visitor:";
+    private static final String ID_PREFIX = Relation.VISITOR_PREFIX;
 
     /** The greatest id that is reserved for visitors: 128 bytes of UTF-8, each as high as it can be. */
     public static final String LAST_ID =

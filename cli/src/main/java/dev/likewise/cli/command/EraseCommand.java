@@ -51,6 +51,12 @@ public abstract class EraseCommand extends ClientCommand {
         AdminClient node = adminClient("one node takes the order, and tells the others");
         Orders before = ask(node, erasures, true);
         String what = Text.count(likes(before), "like") + " of " + names(erasures);
+        long unknown = before.erasures().stream()
+                .filter(one -> one.likes() == 0 && one.state() == State.UNKNOWN)
+                .count();
+        if (unknown > 0) {
+            output.warning("this node has no like of " + Text.count(unknown, "name") + ": check the spelling");
+        }
         if (confirmation.isDryRun()) {
             output.result(json(before, before, true), "would remove " + what + ", in all regions");
             return ExitCode.OK;

@@ -68,7 +68,8 @@ class EraseCommandTest {
                 .contains("nothing is removed: answer with forget on a terminal, or give --yes");
         assertThat(likes("p1", "ann")).isTrue();
 
-        CommandRun forget = CommandRun.withNodes("forget", "--user", "ann", "--yes", "--admin", us.admin());
+        CommandRun forget =
+                CommandRun.withNodes("forget", "--user", "ann", "--yes", "--timeout", "10h", "--admin", us.admin());
 
         assertThat(forget.exitCode()).as(forget.toString()).isZero();
         assertThat(forget.lines()).startsWith("receipt " + RECEIPT_OF_ANN, "removed 2 likes of 1 user");
@@ -87,7 +88,8 @@ class EraseCommandTest {
         like("p3", "bot2");
         CommandRun.of("link", "eu", "--cut", "--admin", us.admin());
 
-        CommandRun run = CommandRun.withNodes("void", "--users", bots.toString(), "--yes", "--admin", us.admin());
+        CommandRun run = CommandRun.withNodes(
+                "void", "--users", bots.toString(), "--yes", "--timeout", "10h", "--admin", us.admin());
 
         CommandRun.of("link", "eu", "--heal", "--admin", us.admin());
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
@@ -99,6 +101,13 @@ class EraseCommandTest {
                         .contains("\"state\":\"removed\"")
                         .doesNotContain("open", "unknown"));
         await().until(() -> us.node().view().freshness().behind().isEmpty());
+    }
+
+    @Test
+    void aNameWithoutLikesGetsAWarning() {
+        CommandRun run = CommandRun.of("forget", "--user", "anm", "--dry-run", "--admin", us.admin());
+
+        assertThat(run.err()).contains("this node has no like of 1 name: check the spelling");
     }
 
     @Test

@@ -156,7 +156,7 @@ public final class HealthWatch implements AutoCloseable {
         }
         return new Step(
                 "On " + node + ", if it does not run, start its container or service. If you started it by hand:",
-                "cd " + quoted(Path.of("").toAbsolutePath()) + " && likewise node "
+                "cd " + quoted(Path.of("").toAbsolutePath()) + " && " + Words.program() + " node "
                         + config.with("found").flags().stream()
                                 .map(Words::quoted)
                                 .collect(Collectors.joining(" ")));

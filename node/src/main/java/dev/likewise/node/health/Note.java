@@ -57,7 +57,7 @@ record Note(Machine machine, List<String> linked, List<Trouble> troubles) {
 
         /** A command of {@code likewise} for this node. */
         Step likewise(String why, String words) {
-            return shell(why, "likewise " + words + " " + options);
+            return shell(why, Words.program() + " " + words + " " + options);
         }
     }
 }

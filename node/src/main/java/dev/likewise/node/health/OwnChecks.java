@@ -232,7 +232,7 @@ final class OwnChecks {
 
     private void clocks() {
         readings.all("likewise_clock_offset_seconds").stream()
-                .filter(offset -> Math.abs(offset.value()) > CLOCK_SECONDS_MAX)
+                .filter(offset -> Math.abs(offset.value()) - errorOf(offset) > CLOCK_SECONDS_MAX)
                 .max(Comparator.comparingDouble(offset -> Math.abs(offset.value())))
                 .ifPresent(worst -> add(
                         Alert.CLOCK_OFFSET,
@@ -241,6 +241,14 @@ final class OwnChecks {
                         node,
                         worst.label("peer"),
                         Words.decimal(Math.abs(worst.value()))));
+    }
+
+    /** A ping measures a clock only to half of its round trip. The first pings of a busy node are slow. */
+    private double errorOf(Reading offset) {
+        return readings.all("likewise_link_round_trip_seconds").stream()
+                .filter(trip -> trip.label("peer").equals(offset.label("peer")))
+                .mapToDouble(trip -> trip.value() / 2)
+                .sum();
     }
 
     private void load() {

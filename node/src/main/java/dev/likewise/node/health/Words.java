@@ -54,4 +54,9 @@ final class Words {
     static String decimal(double number) {
         return String.format(Locale.ROOT, "%.1f", number).replace(".0", "");
     }
+
+    /** What starts the command line on this machine. The launcher names its own path if it is not on the PATH. */
+    static String program() {
+        return quoted(System.getProperty("likewise.program", "likewise"));
+    }
 }

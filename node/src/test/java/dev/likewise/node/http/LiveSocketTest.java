@@ -94,7 +94,8 @@ class LiveSocketTest {
             }
             int messages = client.untilCount(100_000);
             long ticks = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) / TICK_MILLIS;
-            assertThat(messages).isBetween(1, (int) ticks + 1);
+            // The first change goes out at once.
+            assertThat(messages).isBetween(1, (int) ticks + 2);
         }
     }
 

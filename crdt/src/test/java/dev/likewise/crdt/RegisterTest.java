@@ -17,7 +17,8 @@ class RegisterTest {
                 .isThrownBy(() -> new Register(FIRST, true, Credits.NONE))
                 .withMessage("credits of a present edge add up to 0");
         assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, false, Credits.of(EU, 1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, true, Credits.of(EU, Register.WEIGHT_MAX + 1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Register(FIRST, true, Credits.of(EU, Register.WEIGHT_MAX + 1)));
     }
 
     @Test

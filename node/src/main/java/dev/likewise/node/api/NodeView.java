@@ -41,6 +41,7 @@ public interface NodeView {
     /** The largest age of a late tap, in milliseconds. */
     long tapAgeLimitMillis();
 
+    /** How new this node's data is. Call it before you read the data, or it may promise taps that the read lacks. */
     Freshness freshness();
 
     MemberTable members();

@@ -40,6 +40,17 @@ class CachingTest {
         assertThat(TestJson.at(body, "behind")).isEqualTo(List.of("ap", "eu"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/posts/p/likes", "/v1/likes?posts=p"})
+    void likesThatArriveDuringAReadDoNotMakeItsCountLookNewer(String path) {
+        running.node.afterLook.set(() -> {
+            running.node.setColumn("p", new PnCounter(7, 0));
+            running.node.freshness = new Freshness(Instant.parse("2026-02-01T00:00:00Z"), new TreeSet<>(), Map.of());
+        });
+
+        assertThat(running.get(path).body()).contains("\"count\":0,", "\"as_of\":\"2026-01-31T09:30:00.120Z\"");
+    }
+
     @Test
     void aCountForAllIsGoodForASecond() {
         HttpResponse<String> answer = running.get(LIKES);

@@ -25,7 +25,8 @@ import java.util.Set;
  * Counts of posts, and whether the user likes them.
  *
  * <p>Each route reads the user's like first, then the columns. A tap of the user that arrives in between counts twice
- * in this one answer. In the other order the user would miss their own tap.
+ * in this one answer. In the other order the user would miss their own tap. The freshness comes before both: see
+ * {@link dev.likewise.node.api.NodeView#freshness}.
  */
 final class CountRoutes {
     private static final byte[] POST = JsonBytes.ascii("{\"post\":");
@@ -56,6 +57,7 @@ final class CountRoutes {
     }
 
     private Response readCount(LikeReader reader, Request request, Subject post, Session session) {
+        Freshness freshness = services.view().freshness();
         String user = request.caller().user();
         Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
@@ -68,7 +70,6 @@ final class CountRoutes {
         if (!hidden) {
             Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
         }
-        Freshness freshness = services.view().freshness();
         if (user != null) {
             return Answers.forUser(Answers.liked(append(json, freshness), like).raw('}'), user, session);
         }
@@ -110,6 +111,7 @@ final class CountRoutes {
     }
 
     private Response readPage(LikeReader reader, List<String> posts, String user, Session session) {
+        Freshness freshness = services.view().freshness();
         List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] columns = new PnVector[posts.size()];
         Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));
@@ -126,7 +128,6 @@ final class CountRoutes {
             }
             json.raw('}');
         }
-        Freshness freshness = services.view().freshness();
         append(json.raw('}'), freshness).raw('}');
         return user == null
                 ? Response.of(HttpResponseStatus.OK, Answers.anonymous(freshness), json)

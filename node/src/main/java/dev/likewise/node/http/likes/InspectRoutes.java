@@ -45,6 +45,9 @@ final class InspectRoutes {
     }
 
     private byte[] vectorJson(Subject post, String viewer) {
+        // Before the columns, so that these two never promise more than the columns have.
+        List<ShardView> views = view.shards();
+        Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
         return Json.object(json -> {
             json.writeStringField("post", post.id());
             if (services.reader().isHidden(post.id(), viewer)) {
@@ -57,9 +60,9 @@ final class InspectRoutes {
                     json.writeNumberField("base_count", base);
                 }
             }
-            applied(json, post);
+            applied(json, post, views);
             json.writeObjectFieldStart("lag_ms");
-            for (Map.Entry<String, Long> lag : new TreeMap<>(view.freshness().lagMillis()).entrySet()) {
+            for (Map.Entry<String, Long> lag : lagMillis.entrySet()) {
                 json.writeNumberField(lag.getKey(), lag.getValue());
             }
             json.writeEndObject();
@@ -105,9 +108,8 @@ final class InspectRoutes {
     }
 
     /** Positions in the logs of the post's shards; several where a subject is spread, separated by commas. */
-    private void applied(JsonGenerator json, Subject post) throws IOException {
+    private void applied(JsonGenerator json, Subject post, List<ShardView> views) throws IOException {
         int[] shards = view.placement().shardsOf(post);
-        List<ShardView> views = view.shards();
         Set<ReplicaId> origins = new TreeSet<>();
         for (int shard : shards) {
             origins.addAll(views.get(shard).applied().asMap().keySet());

@@ -64,9 +64,12 @@ class Simulation {
         nodes.forEach(node -> world.time.afterMillis(random.between(0, world.plan.safetyMillis()), node::boot));
     }
 
-    /** Asks nodes at random times to delete the columns of a post. They must know themselves when that is safe. */
+    /**
+     * Asks nodes at random times to delete the columns of a post. They must know themselves when that is safe. No node
+     * can wait for a founder that nobody has named to it (ADR 0009), so schedules with such founders forget nothing.
+     */
     final void forgetPosts(Seeded random) {
-        int requests = random.chance(50) ? FORGOTTEN_POSTS : 0;
+        int requests = random.chance(50) && world.foundersKnowEachOther() ? FORGOTTEN_POSTS : 0;
         for (int i = 0; i < requests; i++) {
             SimNode node = random.pick(world.nodes);
             Subject post = Subject.post("p" + random.below(world.plan.work().posts()));

@@ -83,20 +83,23 @@ final class World {
     }
 
     /**
-     * Each founder knows an earlier one, so that all are connected; some know more. All founders know all founders in
-     * two cases. Where a link stays cut or a node stays down, a node could else lose its only peer. Where tombstones
-     * are purged, a node could else purge before it has heard of another founder, and would have to make that founder
-     * start over.
+     * All founders know all founders in two cases. Where a link stays cut or a node stays down, a node could else lose
+     * its only peer. Where tombstones are purged, a node could else purge before it has heard of another founder, and
+     * would have to make that founder start over.
      */
+    boolean foundersKnowEachOther() {
+        return plan.faults().needsAllPeers()
+                || plan.replicas().purge().ageMicros() < PurgeSettings.STANDARD.ageMicros();
+    }
+
+    /** Each founder knows an earlier one, so that all are connected; some know more. */
     private List<String> peersOf(int index, Seeded random) {
         TreeSet<String> peers = new TreeSet<>();
         if (index > 0) {
             peers.add(SimNode.addressOf(random.below(index)));
         }
-        boolean all = plan.faults().needsAllPeers()
-                || plan.replicas().purge().ageMicros() < PurgeSettings.STANDARD.ageMicros();
         for (int other = 0; other < plan.founders(); other++) {
-            if (random.chance(50) || all) {
+            if (random.chance(50) || foundersKnowEachOther()) {
                 peers.add(SimNode.addressOf(other));
             }
         }

@@ -17,6 +17,16 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
         return like(post, Relation.UNKNOWN_LIKERS);
     }
 
+    /** The register that is present if a post's author hides its count. It replicates like a like. */
+    public static RegisterKey hideCount(String post) {
+        return new RegisterKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
+    }
+
+    /** The register that is present if a user wants to see no counts. */
+    public static RegisterKey hideAllCounts(String user) {
+        return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
+    }
+
     /** Whether this is the key of a {@linkplain #base base count}. */
     public boolean isBase() {
         return member.equals(Relation.UNKNOWN_LIKERS);

@@ -29,7 +29,7 @@ public final class Relation {
     /** The member that holds a post's base count. Unicode reserves U+10FFFF for internal use; it sorts last. */
     public static final String UNKNOWN_LIKERS = "\uDBFF\uDFFF";
 
-    /** The start of the id of each user without an account (ADR 0029). */
+    /** The start of each visitor's id. So visitors lie together in the store, and a list can skip them (ADR 0029). */
     public static final String VISITOR_PREFIX = "~visitor:";
 
     /** The only member in relations that are a yes-or-no flag of their subject. */

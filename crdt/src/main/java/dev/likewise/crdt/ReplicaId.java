@@ -52,6 +52,11 @@ public final class ReplicaId implements Comparable<ReplicaId> {
         return text.substring(regionEnd + 1, nodeEnd);
     }
 
+    /** {@code region/node}: the id without its incarnation. It stays when the node gets a new disk. */
+    public String fullName() {
+        return text.substring(0, nodeEnd);
+    }
+
     /** Whether the other replica is in the same region, and is not this one. */
     public boolean isSiblingOf(ReplicaId other) {
         return text.regionMatches(0, other.text, 0, regionEnd + 1) && !equals(other);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -76,8 +77,12 @@ public final class AdminClient implements AutoCloseable {
 
     /** The health of the whole cluster; empty from a version that does not judge it. */
     public Optional<Answer<Health>> health() {
+        return unlessNotFound(() -> caller.send(get("v1", "admin", "health"), Health.class));
+    }
+
+    private static <T> Optional<T> unlessNotFound(Supplier<T> call) {
         try {
-            return Optional.of(caller.send(get("v1", "admin", "health"), Health.class));
+            return Optional.of(call.get());
         } catch (Refused e) {
             if (e.status() == NOT_FOUND) {
                 return Optional.empty();
@@ -99,15 +104,8 @@ public final class AdminClient implements AutoCloseable {
 
     /** The node's metrics; empty if it has none. */
     public Optional<Metrics> metrics() {
-        try {
-            return Optional.of(caller.sendForText(
-                    get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
-        } catch (Refused e) {
-            if (e.status() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return unlessNotFound(() -> caller.sendForText(
+                get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
     }
 
     /**

@@ -197,7 +197,7 @@ public final class ExplainCommand extends ClientCommand {
 
         private static String tapped(Edge edge, Stamp stamp) {
             return (edge.present() ? "like" : "unlike") + " at "
-                    + stamp.replica().region() + "/" + stamp.replica().node();
+                    + stamp.replica().fullName();
         }
 
         private static String why(Stamp winner, Edge second) {

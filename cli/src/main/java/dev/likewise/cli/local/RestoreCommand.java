@@ -136,8 +136,7 @@ public final class RestoreCommand extends BaseCommand {
         if (!restored.retired().isEmpty()) {
             output.line("retired " + String.join(", ", retired(restored)));
         }
-        output.note("Start the node " + restored.replica().region() + "/"
-                + restored.replica().node() + " with this directory: "
+        output.note("Start the node " + restored.replica().fullName() + " with this directory: "
                 + (onlyMember
                         ? "it goes on as a new replica, with this data."
                         : "it goes on as a new replica, joins the others and recovers what only the backup has."));

@@ -8,6 +8,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.disk.SetAside;
 import dev.likewise.node.disk.SetAside.Report;
 import java.nio.file.Path;
@@ -79,9 +80,7 @@ public final class SalvageCommand extends BaseCommand {
         Table table = new Table("INCARNATION", "OF", "SIZE", "TAKEN AGAIN", "WHY");
         all.forEach(one -> table.row(
                 one.incarnation(),
-                one.replica()
-                        .map(replica -> replica.region() + "/" + replica.node())
-                        .orElse("?"),
+                one.replica().map(ReplicaId::fullName).orElse("?"),
                 Text.bytes(one.bytes()),
                 taken(one),
                 one.why().isEmpty() ? "?" : one.why()));

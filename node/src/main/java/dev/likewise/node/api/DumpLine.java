@@ -141,8 +141,8 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
     public Dated tap() {
         RegisterKey key = switch (setting) {
             case AUTHOR -> new RegisterKey(new Subject(Relation.AUTHOR, post), user);
-            case HIDE_COUNT -> new RegisterKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
-            case HIDE_COUNTS -> new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
+            case HIDE_COUNT -> RegisterKey.hideCount(post);
+            case HIDE_COUNTS -> RegisterKey.hideAllCounts(user);
             default -> isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
         };
         return new Dated(key, isBase() ? (int) baseCount : 1, HybridTimestamp.ofMicros(dateMicros));

@@ -7,8 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.StoredRegister;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.likewise.replication.wire.Chain;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,12 +54,7 @@ public record Erasure(Kind kind, String id) {
 
     /** The kind, a hyphen, and the first 128 bits of the SHA-256 of the id. It can confirm a guess of the id. */
     public String receipt() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(Ids.utf8(id));
-            return kind.label() + "-" + HexFormat.of().formatHex(hash, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return kind.label() + "-" + HexFormat.of().formatHex(Chain.sha256().digest(Ids.utf8(id)), 0, HASH_BYTES);
     }
 
     /** The key of a receipt. */

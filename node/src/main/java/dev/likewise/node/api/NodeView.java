@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
@@ -8,6 +9,7 @@ import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.ShardView;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +75,12 @@ public interface NodeView {
      * @param behind regions whose data here is older than 5 s; a node that its own region has lost does not count
      * @param lagMillis age of the data of each other region, and of the own region while that is behind
      */
-    record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> lagMillis) {}
+    record Freshness(Instant asOf, SortedSet<String> behind, Map<String, Long> lagMillis) {
+        /** {@link #asOf}, to compare it with stamps. */
+        public HybridTimestamp asOfTimestamp() {
+            return HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, asOf));
+        }
+    }
 
     /**
      * One link: an entry of {@code /v1/admin/peers}.

@@ -24,8 +24,6 @@ import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -204,9 +202,9 @@ public final class Eraser implements Erasures, AutoCloseable {
         }
         long due = passAt;
         try {
-            Instant heard = engine.freshness().asOf();
+            HybridTimestamp heard = engine.freshness().asOfTimestamp();
             for (Kind kind : Kind.values()) {
-                pass(kind, HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, heard)));
+                pass(kind, heard);
             }
         } catch (NotWrittenException | StoreException | IllegalStateException e) {
             LOG.debug("The orders to forget stay open: {}", e.getMessage());

@@ -155,15 +155,13 @@ final class Scrubber {
 
     private void scrub(Note before) throws InterruptedException {
         long began = clock.wallMicros();
-        Instant heard = engine.freshness().asOf();
+        HybridTimestamp heard = engine.freshness().asOfTimestamp();
         Map<String, HybridTimestamp> waiting = notGone(before);
         if (waiting.isEmpty()) {
             return;
         }
         // A receipt from before the newest one may still be on its way.
-        HybridTimestamp covers = HybridTimestamp.min(
-                Collections.max(waiting.values()),
-                HybridTimestamp.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, heard)));
+        HybridTimestamp covers = HybridTimestamp.min(Collections.max(waiting.values()), heard);
         RocksNodeStore store = (RocksNodeStore) engine.store();
         store.expireReceipts(TimeUnit.MICROSECONDS.toMillis(began));
         purgeColumns(new NameSearch(store, waiting.keySet()));

@@ -1,7 +1,5 @@
 package dev.likewise.node.health;
 
-import static dev.likewise.node.health.Words.name;
-
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Health;
@@ -83,7 +81,8 @@ final class ClusterChecks {
                 .max(Comparator.naturalOrder())
                 .orElse(Danger.SAFE);
         Level level = found.isEmpty() ? Level.RIGHT : found.get(0).level();
-        return new Health(name(self), level, headline(), danger, data(danger), List.copyOf(found), nodes, here.start());
+        return new Health(
+                self.fullName(), level, headline(), danger, data(danger), List.copyOf(found), nodes, here.start());
     }
 
     private String headline() {
@@ -123,25 +122,26 @@ final class ClusterChecks {
             List<Step> steps = new ArrayList<>();
             gone.forEach(member -> steps.add(start(member)));
             gone.forEach(member -> steps.addAll(retire(member)));
-            found.add(Alert.REGION_DOWN.of(gone.stream().map(Words::name).toList(), why(gone), steps, region));
+            found.add(
+                    Alert.REGION_DOWN.of(gone.stream().map(ReplicaId::fullName).toList(), why(gone), steps, region));
             return;
         }
         for (ReplicaId member : gone) {
             found.add(
                     isReplaced(member)
                             ? Alert.without(
-                                    name(member),
-                                    name(member) + " has a new disk, and its former replica is still a member",
+                                    member.fullName(),
+                                    member.fullName() + " has a new disk, and its former replica is still a member",
                                     "Counts and purging wait for the former replica. The new node usually retires it"
                                             + " within a minute.",
                                     retire(member),
                                     "a-disk-is-lost")
                             : Alert.NODE_DOWN.of(
-                                    List.of(name(member)),
+                                    List.of(member.fullName()),
                                     why(List.of(member)),
                                     Stream.concat(Stream.of(start(member)), retire(member).stream())
                                             .toList(),
-                                    name(member)));
+                                    member.fullName()));
         }
     }
 
@@ -154,7 +154,7 @@ final class ClusterChecks {
         String reasons =
                 gone.stream().flatMap(member -> reason(member).stream()).collect(Collectors.joining(" "));
         return isCutOff()
-                ? name(self) + " reaches no other node, so it may be the one that is cut off. " + reasons
+                ? self.fullName() + " reaches no other node, so it may be the one that is cut off. " + reasons
                 : reasons;
     }
 
@@ -163,19 +163,19 @@ final class ClusterChecks {
         return peers.stream()
                 .filter(peer -> peer.replica().equals(member.toString()) && !peer.isUp())
                 .findFirst()
-                .map(peer -> name(member) + " at " + peer.address() + ": " + peer.reason() + ".");
+                .map(peer -> member.fullName() + " at " + peer.address() + ": " + peer.reason() + ".");
     }
 
     /** A node that has started after the member was gone does not know how to start the member. */
     private Step start(ReplicaId member) {
         return machines.containsKey(member)
                 ? machines.get(member).start()
-                : here.likewise("see the address of " + name(member) + ", and start it there:", "members");
+                : here.likewise("see the address of " + member.fullName() + ", and start it there:", "members");
     }
 
     /** Two sides of a cut that retire each other are two clusters for ever. So a node that is cut off offers nothing. */
     private List<Step> retire(ReplicaId member) {
-        String why = "only if the disk of " + name(member) + " is lost for good (you cannot undo this):";
+        String why = "only if the disk of " + member.fullName() + " is lost for good (you cannot undo this):";
         return isCutOff() ? List.of() : List.of(here.likewise(why, "retire " + member));
     }
 
@@ -183,8 +183,8 @@ final class ClusterChecks {
     private void silence(ReplicaId member) {
         if (links(self, member) && !notes.containsKey(member)) {
             found.add(Alert.without(
-                    name(member),
-                    name(member) + " has not said how it is",
+                    member.fullName(),
+                    member.fullName() + " has not said how it is",
                     "It has just connected, or it runs another version. If this stays, open its own admin port.",
                     List.of(),
                     "rolling-upgrade"));
@@ -192,10 +192,10 @@ final class ClusterChecks {
     }
 
     private void pair(ReplicaId one, ReplicaId other) {
-        if (name(one).equals(name(other))) {
+        if (one.fullName().equals(other.fullName())) {
             found.add(Alert.without(
-                    name(one),
-                    "two running nodes have the name " + name(one),
+                    one.fullName(),
+                    "two running nodes have the name " + one.fullName(),
                     "Stop one, retire it, and start it with another name and an empty directory.",
                     List.of(here.likewise("see their addresses:", "members")),
                     "one-disk-was-copied"));
@@ -207,21 +207,22 @@ final class ClusterChecks {
             return;
         }
         List<Step> steps = new ArrayList<>(List.of(notes.get(from).machine().likewise("see the reason:", "peers")));
-        String detail = name(to) + " runs: other nodes reach it.";
+        String detail = to.fullName() + " runs: other nodes reach it.";
         if (from.equals(self)) {
             detail += " Its own troubles are not known here. " + reason(to).orElse("");
             Optional.ofNullable(machines.get(to))
                     .ifPresent(machine -> steps.add(machine.likewise("see its own troubles:", "status")));
         }
-        found.add(Alert.LINK_DOWN.of(List.of(name(from), name(to)), detail.strip(), steps, name(from), name(to)));
+        found.add(Alert.LINK_DOWN.of(
+                List.of(from.fullName(), to.fullName()), detail.strip(), steps, from.fullName(), to.fullName()));
     }
 
     private NodeHealth row(ReplicaId member) {
         List<Trouble> own = found.stream()
-                .filter(trouble -> trouble.nodes().contains(name(member)))
+                .filter(trouble -> trouble.nodes().contains(member.fullName()))
                 .toList();
         return new NodeHealth(
-                name(member),
+                member.fullName(),
                 member.toString(),
                 own.isEmpty() ? Level.RIGHT : own.get(0).level(),
                 state(member, own),

@@ -1,22 +1,16 @@
 package dev.likewise.node.health;
 
-import dev.likewise.crdt.ReplicaId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Names and numbers for sentences and commands. Numbers are coarse, so that a sentence does not change all the time. */
+/** Words and numbers for sentences and commands. Numbers are coarse, so that a sentence does not change all the time. */
 final class Words {
     private static final Pattern PLAIN = Pattern.compile("[\\w./:=@%,+-]+");
     private static final List<String> PREFIXES = List.of("", "Ki", "Mi", "Gi", "Ti");
 
     private Words() {}
-
-    /** {@code region/node}. */
-    static String name(ReplicaId replica) {
-        return replica.region() + "/" + replica.node();
-    }
 
     /** One word for a POSIX shell. */
     static String quoted(Object word) {

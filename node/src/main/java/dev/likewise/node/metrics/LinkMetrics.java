@@ -54,11 +54,7 @@ final class LinkMetrics {
     }
 
     private static String name(String replica) {
-        return replica.indexOf('/') < 0 ? replica : name(ReplicaId.parse(replica));
-    }
-
-    private static String name(ReplicaId replica) {
-        return replica.region() + "/" + replica.node();
+        return replica.indexOf('/') < 0 ? replica : ReplicaId.parse(replica).fullName();
     }
 
     private static void links(MetricWriter out, Collection<Peer> peers) {
@@ -94,7 +90,7 @@ final class LinkMetrics {
         MetricWriter.Gauge seconds = out.gauge(
                 "likewise_replication_lag_seconds",
                 "Approximate age of the oldest record that the peer lacks; 0 if it lacks none.");
-        String self = name(view.self());
+        String self = view.self().fullName();
         for (Peer peer : peers) {
             records.is(peer.status().lagRecords(), "peer", peer.name(), "origin", self);
             seconds.is(peer.status().lagSeconds(), "peer", peer.name(), "origin", self);
@@ -115,8 +111,8 @@ final class LinkMetrics {
         List<ShardView> shards = view.shards();
         SortedMap<String, Lacking> all = new TreeMap<>();
         for (ReplicaId origin : view.members().active()) {
-            if (!name(origin).equals(name(view.self()))) {
-                all.merge(name(origin), lacking(origin, shards), Lacking::both);
+            if (!origin.fullName().equals(view.self().fullName())) {
+                all.merge(origin.fullName(), lacking(origin, shards), Lacking::both);
             }
         }
         return all;

@@ -3,7 +3,6 @@ package dev.likewise.node.peer;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.peer.FrameCodec.Garbled;
-import dev.likewise.node.peer.LinkFaults.Directory;
 import dev.likewise.node.peer.LinkFaults.PeerFault;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelDuplexHandler;
@@ -85,7 +84,7 @@ final class FaultHandler extends ChannelDuplexHandler {
     private void identify(String replica) {
         String said;
         try {
-            said = Directory.nodeOf(ReplicaId.parse(replica));
+            said = ReplicaId.parse(replica).fullName();
         } catch (IllegalArgumentException e) {
             // The protocol refuses a malformed id, and no fault can name it.
             return;

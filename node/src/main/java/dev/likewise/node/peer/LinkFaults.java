@@ -207,20 +207,16 @@ public final class LinkFaults {
         private final Map<SocketAddress, String> nodesBySocket = new ConcurrentHashMap<>();
 
         Directory(ReplicaId self, MemberTable members) {
-            this.self = nodeOf(self);
+            this.self = self.fullName();
             members(members);
-        }
-
-        static String nodeOf(ReplicaId replica) {
-            return replica.region() + "/" + replica.node();
         }
 
         /** Adds the nodes of active members. Removes nodes whose replicas are all retired. */
         void members(MemberTable members) {
-            members.retired().forEach(replica -> nodes.remove(nodeOf(replica)));
+            members.retired().forEach(replica -> nodes.remove(replica.fullName()));
             for (ReplicaId replica : members.active()) {
-                met(nodeOf(replica));
-                members.get(replica).gossip().forEach(address -> nodesByAddress.put(address, nodeOf(replica)));
+                met(replica.fullName());
+                members.get(replica).gossip().forEach(address -> nodesByAddress.put(address, replica.fullName()));
             }
         }
 

@@ -3,7 +3,6 @@ package dev.likewise.node.peer;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.peer.Connection.Traffic;
-import dev.likewise.node.peer.LinkFaults.Directory;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.proto.Frame;
@@ -251,7 +250,10 @@ final class LinkTable implements LinkDriver {
     Traffic traffic(long link, Optional<ReplicaId> peer) {
         Connection connection = links.get(link);
         Traffic now = connection == null ? Traffic.NONE : connection.traffic();
-        return peer.map(Directory::nodeOf).map(endedTraffic::get).map(now::plus).orElse(now);
+        return peer.map(ReplicaId::fullName)
+                .map(endedTraffic::get)
+                .map(now::plus)
+                .orElse(now);
     }
 
     int openConnections() {

@@ -37,7 +37,7 @@ class ChecksTest {
     private final OwnChecks checks = new OwnChecks(CONFIG, machine(US), readings);
 
     private static Machine machine(ReplicaId replica) {
-        return new Machine(Words.name(replica), "url", "--admin url", new Step("where", "start " + replica.node()));
+        return new Machine(replica.fullName(), "url", "--admin url", new Step("where", "start " + replica.node()));
     }
 
     private static MemberTable members(ReplicaId... replicas) {

@@ -63,8 +63,7 @@ record FaultRoutes(NodeView view, Faults faults) {
     private void link(Request request, Responder responder) {
         String peer = request.pathText("peer");
         if (faultsOn(peer).isEmpty() && view.peers().stream().noneMatch(status -> isName(peer, status.replica()))) {
-            throw unknown("'" + peer + "' is no peer of " + view.self().region() + "/"
-                    + view.self().node());
+            throw unknown("'" + peer + "' is no peer of " + view.self().fullName());
         }
         respondLink(responder, peer);
     }

@@ -151,8 +151,7 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         if (authors.relation() != Relation.AUTHOR) {
             return false;
         }
-        RegisterKey hidden = new RegisterKey(new Subject(Relation.HIDES_COUNT, authors.id()), Relation.FLAG);
-        long changedMillis = reads.registers(List.of(hidden))
+        long changedMillis = reads.registers(List.of(RegisterKey.hideCount(authors.id())))
                 .get(0)
                 .register()
                 .stamp()

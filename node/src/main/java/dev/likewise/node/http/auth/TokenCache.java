@@ -6,10 +6,10 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.auth.TokenVerifier.VerifiedToken;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.replication.wire.Chain;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,19 +116,11 @@ final class TokenCache {
 
     /** The SHA-256 of a token. It is the cache's key, so that a memory dump reveals no cached tokens. */
     record TokenDigest(long a, long b, long c, long d) {
-        private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(TokenDigest::sha256);
+        private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Chain::sha256);
 
         static TokenDigest of(String token) {
             ByteBuffer hash = ByteBuffer.wrap(SHA_256.get().digest(token.getBytes(StandardCharsets.ISO_8859_1)));
             return new TokenDigest(hash.getLong(), hash.getLong(), hash.getLong(), hash.getLong());
-        }
-
-        static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
         }
     }
 }

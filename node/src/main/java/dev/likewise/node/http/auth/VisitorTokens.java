@@ -13,6 +13,7 @@ import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
@@ -38,12 +39,10 @@ import java.util.Set;
  * A node stores nothing about them. Immutable; safe for all threads. A call takes some tens of microseconds.
  */
 public final class VisitorTokens {
-    /** The start of each visitor's id. So the visitors of a post lie together in the store, and a list skips them. */
-    private static final String ID_PREFIX = Relation.VISITOR_PREFIX;
-
     /** The greatest id that is reserved for visitors: 128 bytes of UTF-8, each as high as it can be. */
-    public static final String LAST_ID =
-            ID_PREFIX + Character.toString(Character.MAX_CODE_POINT).repeat(29) + Character.MAX_VALUE;
+    public static final String LAST_ID = Relation.VISITOR_PREFIX
+            + Character.toString(Character.MAX_CODE_POINT).repeat(29)
+            + Character.MAX_VALUE;
 
     private static final JWSHeader TOKEN = header("visitor+jwt");
     private static final JWSHeader CHALLENGE = header("work+jwt");
@@ -107,7 +106,7 @@ public final class VisitorTokens {
 
     /** Whether an id is reserved for visitors. {@code null} is not. */
     public static boolean isVisitor(String user) {
-        return user != null && user.startsWith(ID_PREFIX);
+        return user != null && user.startsWith(Relation.VISITOR_PREFIX);
     }
 
     /** Whether a token says that it is a visitor's. This checks no signature. */
@@ -117,7 +116,7 @@ public final class VisitorTokens {
 
     /** An id that no visitor has yet. */
     public static String newVisitor() {
-        return ID_PREFIX + random(ID_BYTES);
+        return Relation.VISITOR_PREFIX + random(ID_BYTES);
     }
 
     /** A token that is valid for {@code visitor-ttl} from now. */
@@ -240,6 +239,6 @@ public final class VisitorTokens {
     }
 
     private static byte[] sha256(String text) {
-        return TokenCache.TokenDigest.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        return Chain.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -227,10 +227,10 @@ public final class LikeReader {
     boolean[] areHidden(List<String> posts, String viewer) {
         List<RegisterKey> keys = new ArrayList<>(posts.size() + 1);
         for (int i = 0; i < posts.size(); i++) {
-            keys.add(hideCountKey(posts.get(i)));
+            keys.add(RegisterKey.hideCount(posts.get(i)));
         }
         if (viewer != null) {
-            keys.add(hideAllCountsKey(viewer));
+            keys.add(RegisterKey.hideAllCounts(viewer));
         }
         List<StoredRegister> flags = registers(keys);
         boolean hidesAll = viewer != null && flags.get(posts.size()).register().present();
@@ -244,15 +244,5 @@ public final class LikeReader {
 
     private boolean isAuthor(String post, String viewer) {
         return viewer != null && author(post).equals(Optional.of(viewer));
-    }
-
-    /** The register that is present if a post's author hides its count. It replicates like a like. */
-    static RegisterKey hideCountKey(String post) {
-        return new RegisterKey(new Subject(Relation.HIDES_COUNT, post), Relation.FLAG);
-    }
-
-    /** The register that is present if a user wants to see no counts. */
-    static RegisterKey hideAllCountsKey(String user) {
-        return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
     }
 }

@@ -45,8 +45,7 @@ final class SettingsRoutes {
     void ofPost(Request request, Responder responder) {
         String post = request.pathId("post");
         services.respondFromDisk(
-                responder,
-                () -> postAnswer(post, services.reader().author(post), isSet(LikeReader.hideCountKey(post))));
+                responder, () -> postAnswer(post, services.reader().author(post), isSet(RegisterKey.hideCount(post))));
     }
 
     void changePost(Request request, Responder responder) {
@@ -85,7 +84,7 @@ final class SettingsRoutes {
             // one.
             changes.add(changes.get(0));
         }
-        changes.add(change(request, LikeReader.hideCountKey(post), hide));
+        changes.add(change(request, RegisterKey.hideCount(post), hide));
         return changes;
     }
 
@@ -99,7 +98,7 @@ final class SettingsRoutes {
 
     void ofViewer(Request request, Responder responder) {
         String user = services.credentials().requireUser(request);
-        services.respondFromDisk(responder, () -> viewerAnswer(user, isSet(LikeReader.hideAllCountsKey(user))));
+        services.respondFromDisk(responder, () -> viewerAnswer(user, isSet(RegisterKey.hideAllCounts(user))));
     }
 
     void changeViewer(Request request, Responder responder) {
@@ -108,7 +107,7 @@ final class SettingsRoutes {
         body.requireOnly(Set.of(HIDE_COUNTS));
         body.require(HIDE_COUNTS);
         boolean hide = body.flag(HIDE_COUNTS, false);
-        TapRequest change = change(request, LikeReader.hideAllCountsKey(user), hide);
+        TapRequest change = change(request, RegisterKey.hideAllCounts(user), hide);
         write(List.of(change).iterator(), responder, viewerAnswer(user, hide));
     }
 

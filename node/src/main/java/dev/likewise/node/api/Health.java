@@ -7,9 +7,9 @@ import java.util.List;
  * and has chosen all words. The operator's page and {@code likewise status} only show them.
  *
  * @param seenBy the node that answers, {@code region/node}
- * @param level that of the worst trouble
+ * @param level the level of the worst trouble
  * @param headline one sentence: everything is right, or the worst trouble
- * @param danger that of the trouble that is worst for the data
+ * @param danger the greatest danger of all troubles
  * @param data one sentence that says whether data is in danger
  * @param troubles the worst first
  * @param nodes all active members, those with troubles first

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of trouble, and the words for them. {@code docker/prometheus/rules/likewise.yml} has an alert for each
- * kind, and {@code AlertsTest} holds its words to these.
+ * kind, and {@code AlertsTest} checks that it has the same words.
  */
 public enum Alert {
     NODE_DOWN(
@@ -219,8 +219,8 @@ public enum Alert {
         return new Trouble(title(), level, nodes, filled, detail, danger, data, advice, steps, runbook);
     }
 
-    /** A trouble that no metric shows, and so no alert. It does not endanger data. */
-    static Trouble without(String node, String summary, String advice, List<Step> steps, String runbook) {
+    /** A trouble that has no metric, and so has no alert. It does not endanger data. */
+    static Trouble troubleWithoutAlert(String node, String summary, String advice, List<Step> steps, String runbook) {
         return new Trouble(
                 "", WARNING, List.of(node), summary, "", SAFE, "No like is affected.", advice, steps, runbook);
     }

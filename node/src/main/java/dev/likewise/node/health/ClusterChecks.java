@@ -129,7 +129,7 @@ final class ClusterChecks {
         for (ReplicaId member : gone) {
             found.add(
                     isReplaced(member)
-                            ? Alert.without(
+                            ? Alert.troubleWithoutAlert(
                                     member.fullName(),
                                     member.fullName() + " has a new disk, and its former replica is still a member",
                                     "Counts and purging wait for the former replica. The new node usually retires it"
@@ -182,7 +182,7 @@ final class ClusterChecks {
     /** A linked peer without a note may have any trouble, so nobody may say that everything is right. */
     private void silence(ReplicaId member) {
         if (links(self, member) && !notes.containsKey(member)) {
-            found.add(Alert.without(
+            found.add(Alert.troubleWithoutAlert(
                     member.fullName(),
                     member.fullName() + " has not said how it is",
                     "It has just connected, or it runs another version. If this stays, open its own admin port.",
@@ -193,7 +193,7 @@ final class ClusterChecks {
 
     private void pair(ReplicaId one, ReplicaId other) {
         if (one.fullName().equals(other.fullName())) {
-            found.add(Alert.without(
+            found.add(Alert.troubleWithoutAlert(
                     one.fullName(),
                     "two running nodes have the name " + one.fullName(),
                     "Stop one, retire it, and start it with another name and an empty directory.",

@@ -108,8 +108,8 @@ public final class HealthWatch implements AutoCloseable {
         this.config = config;
         this.sources = sources;
         Machine unknown = machine("");
-        Trouble starting =
-                Alert.without(unknown.node(), unknown.node() + " starts", "Wait a few seconds.", List.of(), "the-page");
+        Trouble starting = Alert.troubleWithoutAlert(
+                unknown.node(), unknown.node() + " starts", "Wait a few seconds.", List.of(), "the-page");
         keep(new Note(unknown, List.of(), List.of(starting)));
     }
 
@@ -154,6 +154,7 @@ public final class HealthWatch implements AutoCloseable {
                     "In the Kubernetes namespace of " + node + ", see why the pod does not run:",
                     "kubectl describe pod " + pod + "; kubectl logs --previous --tail 20 " + pod);
         }
+        // A cluster is founded once, so the command leaves out --found.
         return new Step(
                 "On " + node + ", if it does not run, start its container or service. If you started it by hand:",
                 "cd " + quoted(Path.of("").toAbsolutePath()) + " && " + Words.program() + " node "
@@ -210,7 +211,7 @@ public final class HealthWatch implements AutoCloseable {
             return last;
         }
         Machine machine = last.note().machine();
-        Trouble stuck = Alert.without(
+        Trouble stuck = Alert.troubleWithoutAlert(
                 machine.node(),
                 machine.node() + " cannot check itself",
                 "Its disk may hang. Its log says if there is another reason.",

@@ -46,7 +46,7 @@ record Note(Machine machine, List<String> linked, List<Trouble> troubles) {
      *
      * @param node {@code region/node}
      * @param admin the URL of the admin port
-     * @param options those with which a command reaches the admin port, quoted for a shell
+     * @param options the options that a command needs for the admin port, quoted for a shell
      * @param start what starts the node again
      */
     record Machine(String node, String admin, String options, Step start) {

@@ -79,10 +79,10 @@ final class OwnChecks {
         keys(facts, now);
         backups(facts);
         facts.scrubFailure()
-                .ifPresent(why -> found.add(Alert.without(
+                .ifPresent(why -> found.add(Alert.troubleWithoutAlert(
                         node, node + " keeps forgotten names in its files", why, List.of(space()), "a-scrub-fails")));
         facts.limitsHint()
-                .ifPresent(hint -> found.add(Alert.without(
+                .ifPresent(hint -> found.add(Alert.troubleWithoutAlert(
                         node,
                         node + " limits many users as if they were one",
                         hint,

@@ -260,7 +260,7 @@ public final class PeerLinks implements Retirements {
         return status;
     }
 
-    /** Sets who says what the peers hear of this node's health. It is asked at each tick, and must not block. */
+    /** Sets the source of the health note for the peers. Each tick calls it, so it must not block. */
     public void tellHealth(Supplier<String> note) {
         health = note;
     }

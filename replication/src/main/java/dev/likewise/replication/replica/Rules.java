@@ -141,7 +141,7 @@ class Rules {
         return CountingRule.lastTime(held);
     }
 
-    /** Whether a member has the last values of some columns. Else a snapshot without them would leave it old ones. */
+    /** Whether a member has the last values of some columns. After the purge, no snapshot can bring them. */
     boolean hasColumns(VersionVector reported, VersionVector appliedWithColumns) {
         return reported.covers(appliedWithColumns);
     }

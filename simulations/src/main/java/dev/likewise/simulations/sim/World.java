@@ -83,8 +83,8 @@ final class World {
     }
 
     /**
-     * All founders know all founders in two cases. Where a link stays cut or a node stays down, a node could else lose
-     * its only peer. Where tombstones are purged, a node could else purge before it has heard of another founder, and
+     * All founders know all founders in two cases. Where a link stays cut or a node stays down, a node could otherwise lose
+     * its only peer. Where tombstones are purged, a node could otherwise purge before it has heard of another founder, and
      * would have to make that founder start over.
      */
     boolean foundersKnowEachOther() {

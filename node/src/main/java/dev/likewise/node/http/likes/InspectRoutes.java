@@ -45,7 +45,7 @@ final class InspectRoutes {
     }
 
     private byte[] vectorJson(Subject post, String viewer) {
-        // Before the columns, so that these two never promise more than the columns have.
+        // Read the positions and the lag first. Otherwise they may promise taps that the columns lack.
         List<ShardView> views = view.shards();
         Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
         return Json.object(json -> {

@@ -132,7 +132,7 @@ public final class RateLimits {
             }
         }
 
-        /** Only a private address counts as a sign of a proxy. Else any stranger could raise the warning. */
+        /** Only a private address counts as a sign of a proxy. Otherwise any stranger could raise the warning. */
         private void noteProxy(Request request, InetAddress address) {
             if (address.equals(request.client()) && (address.isLoopbackAddress() || address.isSiteLocalAddress())) {
                 hint = "new visitors from " + address.getHostAddress()

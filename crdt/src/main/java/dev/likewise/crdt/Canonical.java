@@ -92,9 +92,12 @@ public final class Canonical<T> {
         }
 
         void text(String text) {
-            byte[] utf8 = Ids.utf8(text);
-            count(utf8.length);
-            bytes.write(utf8, 0, utf8.length);
+            bytes(Ids.utf8(text));
+        }
+
+        void bytes(byte[] some) {
+            count(some.length);
+            bytes.write(some, 0, some.length);
         }
 
         void replica(ReplicaId replica) {
@@ -164,6 +167,12 @@ public final class Canonical<T> {
             }
         }
 
+        byte[] bytes() {
+            byte[] some = new byte[count()];
+            bytes.get(some);
+            return some;
+        }
+
         List<String> texts() {
             int n = count();
             List<String> texts = new ArrayList<>(n);
@@ -175,6 +184,10 @@ public final class Canonical<T> {
 
         ReplicaId replica() {
             return ReplicaId.parse(text());
+        }
+
+        ReplicaId column() {
+            return ReplicaId.parseColumn(text());
         }
 
         Stamp stamp() {

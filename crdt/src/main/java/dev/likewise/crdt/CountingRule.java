@@ -1,5 +1,9 @@
 package dev.likewise.crdt;
 
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The rule that makes the count exact: when a replica replaces a register, it changes its own column by the change of
  * its own credits. It does not matter whether the new register comes from a local tap or from another replica.
@@ -11,9 +15,27 @@ package dev.likewise.crdt;
  *   <li>The net of a replica's column is the sum of its credits in its registers.
  *   <li>So when all replicas have the same registers, the columns add up to the number of present registers.
  * </ol>
+ *
+ * <p>The same holds for each kind alone, because each kind has its own credits and its own columns (ADR 0033).
  */
 public final class CountingRule {
     private CountingRule() {}
+
+    /** A write that says more than "present" or "absent". It may depend on the register that it replaces. */
+    @FunctionalInterface
+    public interface Change {
+        /**
+         * The new register; empty if nothing must be written. Runs in a replica's step, so it must not block.
+         *
+         * @param stamp larger than the stamp of {@code old}
+         */
+        Optional<Register> apply(Register old, Stamp stamp);
+    }
+
+    /** Makes a register present, with this kind and this body. */
+    public static Change put(int kind, Body body) {
+        return (old, stamp) -> Optional.of(tap(old, 1, kind, body, stamp.time(), stamp));
+    }
 
     /**
      * The register after a local tap.
@@ -33,12 +55,25 @@ public final class CountingRule {
      * @param date when the user tapped; not after the stamp. A like that exists already keeps an earlier date.
      */
     public static Register tap(Register old, int weight, HybridTimestamp date, Stamp stamp) {
+        return tap(old, weight, old.kind(), old.body(), date, stamp);
+    }
+
+    /**
+     * As {@link #tap(Register, int, HybridTimestamp, Stamp)}, for a tap that also sets the kind and the body. The
+     * replica takes the old weight from the old kind, and gives the new weight to the new kind, in this one register.
+     */
+    public static Register tap(Register old, int weight, int kind, Body body, HybridTimestamp date, Stamp stamp) {
         if (!stamp.isAfter(old.stamp())) {
             throw new IllegalArgumentException("a tap at " + stamp + " cannot replace " + old.stamp());
         }
         HybridTimestamp since = old.present() ? HybridTimestamp.min(old.since(), date) : date;
-        Credits credits = old.credits().plus(stamp.replica(), weight - old.weight());
-        return new Register(stamp, weight > 0, credits, weight > 0 ? since : stamp.time());
+        ReplicaId writer = stamp.replica();
+        Credits credits = kind == old.kind()
+                ? old.credits().plus(writer.forKind(kind), weight - old.weight())
+                : old.credits().plus(writer.forKind(old.kind()), -old.weight()).plus(writer.forKind(kind), weight);
+        return weight > 0
+                ? new Register(stamp, true, credits, since, body)
+                : new Register(stamp, false, credits, stamp.time(), body.removed());
     }
 
     /**
@@ -52,7 +87,8 @@ public final class CountingRule {
         if (!tombstone.isUnsettled()) {
             throw new IllegalArgumentException("only a tombstone with credits is settled, not " + tombstone);
         }
-        return new Register(new Stamp(lastTime(tombstone), replica), false, Credits.NONE);
+        HybridTimestamp time = lastTime(tombstone);
+        return new Register(new Stamp(time, replica), false, Credits.NONE, time, tombstone.body());
     }
 
     /**
@@ -62,6 +98,17 @@ public final class CountingRule {
     public static HybridTimestamp lastTime(Register register) {
         HybridTimestamp time = register.stamp().time();
         return register.isUnsettled() ? time.next() : time;
+    }
+
+    /** The columns of a replica that may move when it replaces a register: kind 0, and each kind with a credit. */
+    public static List<ReplicaId> columns(Register old, Register replacement, ReplicaId replica) {
+        int kinds = old.credits().kinds() | replacement.credits().kinds();
+        if (kinds == 0) {
+            return List.of(replica);
+        }
+        return BitSet.valueOf(new long[] {Integer.toUnsignedLong(kinds | 1)}).stream()
+                .mapToObj(replica::forKind)
+                .toList();
     }
 
     /**

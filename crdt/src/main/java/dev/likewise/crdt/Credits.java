@@ -106,6 +106,24 @@ public final class Credits {
         return sum;
     }
 
+    /** The sum over all replicas, for one kind. */
+    public long sum(int kind) {
+        long sum = 0;
+        for (int i = 0; i < replicas.length; i++) {
+            sum += replicas[i].kind() == kind ? amounts[i] : 0;
+        }
+        return sum;
+    }
+
+    /** The kinds other than 0 that have a credit, as bits. */
+    int kinds() {
+        int kinds = 0;
+        for (ReplicaId replica : replicas) {
+            kinds |= 1 << replica.kind();
+        }
+        return kinds & ~1;
+    }
+
     public boolean isEmpty() {
         return replicas.length == 0;
     }
@@ -140,7 +158,7 @@ public final class Credits {
         ReplicaId[] ids = new ReplicaId[n];
         int[] values = new int[n];
         for (int i = 0; i < n; i++) {
-            ids[i] = in.replica();
+            ids[i] = in.column();
             long amount = in.signed();
             in.require(amount != 0 && isAmount(amount), "a credit of zero or beyond the largest");
             values[i] = (int) amount;

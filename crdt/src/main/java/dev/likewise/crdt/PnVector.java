@@ -40,6 +40,11 @@ public final class PnVector {
         return replicas.length == 0 ? EMPTY : new PnVector(replicas.clone(), columns.clone());
     }
 
+    /** A vector with one column. */
+    public static PnVector of(ReplicaId replica, PnCounter column) {
+        return EMPTY.with(replica, column);
+    }
+
     /** One replica's column, {@link PnCounter#ZERO} if it has none. */
     public PnCounter column(ReplicaId replica) {
         int at = Arrays.binarySearch(replicas, replica);
@@ -121,7 +126,32 @@ public final class PnVector {
         return Math.max(0, raw());
     }
 
-    /** How many replicas have a column. */
+    /** As {@link #raw()}, for one kind. The sums of all kinds add up to {@link #raw()}. */
+    public long raw(int kind) {
+        long sum = 0;
+        for (int i = 0; i < replicas.length; i++) {
+            sum += replicas[i].kind() == kind ? columns[i].net() : 0;
+        }
+        return sum;
+    }
+
+    /** As {@link #count()}, for one kind. */
+    public long count(int kind) {
+        return Math.max(0, raw(kind));
+    }
+
+    /** The columns that one replica moves: one for each kind that it has counted. */
+    public PnVector ownedBy(ReplicaId owner) {
+        PnVector owned = EMPTY;
+        for (int i = 0; i < replicas.length; i++) {
+            if (replicas[i].owner().equals(owner)) {
+                owned = owned.with(replicas[i], columns[i]);
+            }
+        }
+        return owned;
+    }
+
+    /** How many columns there are. */
     public int size() {
         return replicas.length;
     }
@@ -168,7 +198,7 @@ public final class PnVector {
         ReplicaId[] ids = new ReplicaId[n];
         PnCounter[] values = new PnCounter[n];
         for (int i = 0; i < n; i++) {
-            ids[i] = in.replica();
+            ids[i] = in.column();
             values[i] = PnCounter.readFrom(in);
             in.require(i == 0 || ids[i - 1].compareTo(ids[i]) < 0, "columns out of order");
             in.require(!values[i].equals(PnCounter.ZERO), "a column of zero");

@@ -15,20 +15,39 @@ package dev.likewise.crdt;
  * @param since when the member joined the set; a repeated like does not change it. In an absent register it is the
  *     stamp's time. It travels with the stamp and never decides a merge. The canonical form omits it, because older
  *     nodes do not keep it and must compute the same digests.
+ * @param body {@link Body#NONE} for a like; a tombstone has no bytes
  */
-public record Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since) {
+public record Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since, Body body) {
+    /** How many kinds there are, numbered from 0. A kind is the reaction of a like, or the status of a comment. */
+    public static final int KINDS = 32;
+
     /** The register of a key that was never written: absent, without credits, older than every write. */
     public static final Register NEVER = new Register(Stamp.NEVER, false, Credits.NONE);
 
     /** The largest {@link #weight}. Two replicas that both change a base count still fit their {@link Credits}. */
     public static final int WEIGHT_MAX = 500_000_000;
 
+    // The flags of the canonical form.
+    private static final int PRESENT = 1;
+    private static final int WITH_BODY = 2;
+
     /** A register whose {@code since} is the time of its stamp. */
     public Register(Stamp stamp, boolean present, Credits credits) {
         this(stamp, present, credits, stamp.time());
     }
 
+    /** A register without a body. */
+    public Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since) {
+        this(stamp, present, credits, since, Body.NONE);
+    }
+
     public Register {
+        if (!present && !body.equals(body.removed())) {
+            throw new IllegalArgumentException("a tombstone with " + body);
+        }
+        if (credits.kinds() != 0 && !hasOneKind(credits)) {
+            throw new IllegalArgumentException("credits " + credits + " (expected: they count one kind at most)");
+        }
         if (present ? since.compareTo(stamp.time()) > 0 : !since.equals(stamp.time())) {
             throw new IllegalArgumentException("since: " + since + " does not fit a register with the stamp " + stamp);
         }
@@ -38,9 +57,41 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
         }
     }
 
-    /** Takes the larger stamp. Stamps have a total order, so this is commutative, associative and idempotent. */
+    /** Whether the credits of one kind add up to the weight, and those of each other kind to 0. */
+    private static boolean hasOneKind(Credits credits) {
+        int counted = kindOf(credits);
+        for (int kinds = credits.kinds() | 1; kinds != 0; kinds &= kinds - 1) {
+            int kind = Integer.numberOfTrailingZeros(kinds);
+            if (kind != counted && credits.sum(kind) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int kindOf(Credits credits) {
+        for (int kinds = credits.kinds(); kinds != 0; kinds &= kinds - 1) {
+            int kind = Integer.numberOfTrailingZeros(kinds);
+            if (credits.sum(kind) > 0) {
+                return kind;
+            }
+        }
+        return 0;
+    }
+
+    /** Takes the winner. {@link #winsOver} is a total order, so this is commutative, associative and idempotent. */
     public static Register merge(Register a, Register b) {
-        return b.stamp.isAfter(a.stamp) ? b : a;
+        return b.winsOver(a) ? b : a;
+    }
+
+    /** The one order of registers: the higher {@linkplain Body#rank rank}, then the larger stamp. */
+    public boolean winsOver(Register other) {
+        return body.rank() != other.body.rank() ? body.rank() > other.body.rank() : stamp.isAfter(other.stamp);
+    }
+
+    /** The kind that the credits count; 0 for an absent register. */
+    public int kind() {
+        return kindOf(credits);
     }
 
     public boolean isNever() {
@@ -67,14 +118,19 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
 
     void writeTo(Canonical.Output out) {
         out.stamp(stamp);
-        out.unsigned(present ? 1 : 0);
+        out.unsigned((present ? PRESENT : 0) | (body.isNone() ? 0 : WITH_BODY));
         credits.writeTo(out);
+        if (!body.isNone()) {
+            body.writeTo(out);
+        }
     }
 
     static Register readFrom(Canonical.Input in) {
         Stamp stamp = in.stamp();
-        long flag = in.unsigned();
-        in.require(flag <= 1, "a flag that is neither 0 nor 1");
-        return new Register(stamp, flag == 1, Credits.readFrom(in));
+        long flags = in.unsigned();
+        in.require((flags & ~(PRESENT | WITH_BODY)) == 0, "an unknown flag");
+        Credits credits = Credits.readFrom(in);
+        Body body = (flags & WITH_BODY) == 0 ? Body.NONE : Body.readFrom(in);
+        return new Register(stamp, (flags & PRESENT) != 0, credits, stamp.time(), body);
     }
 }

@@ -26,6 +26,48 @@ public final class Relation {
     /** (ADOPTED_BY, visitor, a hash of the account): the account gets the visitor's likes. The oldest register counts. */
     public static final int ADOPTED_BY = 7;
 
+    /** (COMMENT, post, id of a comment): a {@link Comment} under the post. */
+    public static final int COMMENT = 8;
+
+    /** (REPLY, id of a comment, id of a reply): a {@link Comment} under another comment. */
+    public static final int REPLY = 9;
+
+    /** (WROTE, user, id of a comment or reply): lets an erasure find all comments of a user. */
+    public static final int WROTE = 10;
+
+    /** (PINNED, post, id of a comment): the comment stands on top of the first page. */
+    public static final int PINNED = 11;
+
+    /** (COMMENT_SETTINGS, post, {@link #FLAG}): the body has the post's settings for comments and reactions. */
+    public static final int COMMENT_SETTINGS = 12;
+
+    /** (HIDDEN_WORDS, author, {@link #FLAG}): the body has the words that the author hides under their posts. */
+    public static final int HIDDEN_WORDS = 13;
+
+    /** (BLOCKS, author, user): the user cannot comment on the author's posts. */
+    public static final int BLOCKS = 14;
+
+    /** (RESTRICTS, author, user): the user's comments on the author's posts wait for approval. */
+    public static final int RESTRICTS = 15;
+
+    /** (REPORT, id of a comment, user): the user has reported the comment. The body has the reason. */
+    public static final int REPORT = 16;
+
+    /** (QUEUE, {@link #FLAG}, id of a comment): a moderator should look at the comment. */
+    public static final int QUEUE = 17;
+
+    /** (SHARE, post, user): the user has shared the post. */
+    public static final int SHARE = 18;
+
+    /** (SAVE, post, user): the user has saved the post. */
+    public static final int SAVE = 19;
+
+    /** (REACTION + kind, post, user), for all {@link Register#KINDS}: one of several reactions of a user. */
+    public static final int REACTION = 64;
+
+    /** The likes of a comment are the likes of a post with this prefix and the comment's id. */
+    public static final String COMMENT_PREFIX = "~comment:";
+
     /** The member that holds a post's base count. Unicode reserves U+10FFFF for internal use; it sorts last. */
     public static final String UNKNOWN_LIKERS = "\uDBFF\uDFFF";
 
@@ -39,4 +81,14 @@ public final class Relation {
     public static final int MAX = 255;
 
     private Relation() {}
+
+    /** Whether the registers of a relation are {@linkplain Comment comments}. */
+    public static boolean holdsComments(int relation) {
+        return relation == COMMENT || relation == REPLY;
+    }
+
+    /** Whether a relation is {@link #REACTION} plus a kind. */
+    public static boolean isReaction(int relation) {
+        return relation >= REACTION && relation < REACTION + Register.KINDS;
+    }
 }

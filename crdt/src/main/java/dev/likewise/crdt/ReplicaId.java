@@ -10,15 +10,34 @@ import java.util.regex.Pattern;
  * <p>A node makes a new incarnation when it creates its data directory and when it starts over. So two disks never
  * write the same column. Ids always sort by their text, never by the small numbers that stores and records use for
  * them.
+ *
+ * <p>A replica counts each kind of a register, such as a reaction, in a column of its own. The column of kind 0 has the
+ * replica's id. The column of another kind has the id {@code region/node/incarnation#kind}, see {@link #forKind}. Only
+ * {@link Credits} and {@link PnVector} hold such ids (ADR 0033).
  */
 public final class ReplicaId implements Comparable<ReplicaId> {
     private static final Pattern FORM = Pattern.compile("([a-z0-9-]{1,32})/([a-z0-9-]{1,32})/([a-z0-9]{1,32})");
+
+    private static final Pattern OF_KIND = Pattern.compile("([^#]+)#([1-9][0-9]?)");
 
     private final String text;
     private final int regionEnd;
     private final int nodeEnd;
 
+    private final ReplicaId owner;
+    private final int kind;
+
+    private ReplicaId(ReplicaId owner, int kind) {
+        this.text = owner.text + "#" + kind;
+        this.regionEnd = owner.regionEnd;
+        this.nodeEnd = owner.nodeEnd;
+        this.owner = owner;
+        this.kind = kind;
+    }
+
     private ReplicaId(String text, int regionEnd, int nodeEnd) {
+        this.owner = this;
+        this.kind = 0;
         this.text = text;
         this.regionEnd = regionEnd;
         this.nodeEnd = nodeEnd;
@@ -44,6 +63,34 @@ public final class ReplicaId implements Comparable<ReplicaId> {
         return new ReplicaId(text, form.end(1), form.end(2));
     }
 
+    /** As {@link #parse}, and also reads the id of a kind's column. */
+    public static ReplicaId parseColumn(String text) {
+        Matcher form = OF_KIND.matcher(text);
+        return form.matches() ? parse(form.group(1)).forKind(Integer.parseInt(form.group(2))) : parse(text);
+    }
+
+    /**
+     * The id of this replica's column for a kind.
+     *
+     * @throws IllegalArgumentException if the kind is not from 0 to {@link Register#KINDS} − 1
+     */
+    public ReplicaId forKind(int other) {
+        if (other < 0 || other >= Register.KINDS) {
+            throw new IllegalArgumentException("kind: " + other + " (expected: 0 to " + (Register.KINDS - 1) + ")");
+        }
+        return other == 0 ? owner : new ReplicaId(owner, other);
+    }
+
+    /** The replica that moves the column with this id. */
+    public ReplicaId owner() {
+        return owner;
+    }
+
+    /** The kind that the column with this id counts. */
+    public int kind() {
+        return kind;
+    }
+
     public String region() {
         return text.substring(0, regionEnd);
     }
@@ -63,7 +110,7 @@ public final class ReplicaId implements Comparable<ReplicaId> {
     }
 
     public String incarnation() {
-        return text.substring(nodeEnd + 1);
+        return owner.text.substring(nodeEnd + 1);
     }
 
     @Override

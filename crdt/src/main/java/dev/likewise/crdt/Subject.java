@@ -18,6 +18,21 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         return new Subject(Relation.LIKE, id);
     }
 
+    /** The subject for the comments of a post. */
+    public static Subject comments(String post) {
+        return new Subject(Relation.COMMENT, post);
+    }
+
+    /** The subject for the replies to a comment. */
+    public static Subject replies(String comment) {
+        return new Subject(Relation.REPLY, comment);
+    }
+
+    /** The subject for the likes of a comment or a reply. */
+    public static Subject likesOfComment(String comment) {
+        return post(Relation.COMMENT_PREFIX + comment);
+    }
+
     @Override
     public int compareTo(Subject other) {
         int byRelation = Integer.compare(relation, other.relation);

@@ -124,7 +124,8 @@ class ForgettingTest {
             eventually(() -> assertThat(
                             Stream.of("before", "meanwhile", "p2", POST).map(post -> count(node, post)))
                     .containsOnly(0L));
-            assertThat(node.reads().likesOf(USER, Optional.empty(), 10)).isEmpty();
+            assertThat(node.reads().rowsOf(USER, Relation.LIKE, Optional.empty(), 10))
+                    .isEmpty();
             assertThat(feed(node)).contains(USER, POST);
         }
         assertThat(filesWithAName(dir.resolve("us"))).isNotEmpty();

@@ -26,6 +26,9 @@ public interface Reads {
     /** The same from memory only; {@code null} if memory does not have it. Never blocks. */
     PnVector publishedColumns(Subject subject);
 
+    /** The same from the store only. For subjects that are read once, and must not push others out of memory. */
+    PnVector storedColumns(Subject subject);
+
     /** Sets who is told when counts change, by taps or by other replicas. */
     void watch(CountWatch watch);
 
@@ -44,13 +47,16 @@ public interface Reads {
      */
     List<PresentMember> members(Subject subject, String after, int max);
 
+    /** As {@link #members}, in the reverse order; "" begins at the end. */
+    List<PresentMember> membersBefore(Subject subject, String before, int max);
+
     /**
-     * The likes of a user, newest first; as fresh as {@link #members}.
+     * The present registers of a member in one relation, such as the likes of a user, newest first; as fresh as {@link #members}.
      *
      * @param after the last row of the page before; empty for the first page
      * @param max how many at most, from 1 to 1,001
      */
-    List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max);
+    List<MemberRow> rowsOf(String member, int relation, Optional<MemberRow> after, int max);
 
     /**
      * Registers of one shard in the order of their keys, with tombstones; as fresh as {@link #members}.

@@ -33,7 +33,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads counts from memory first, and registers from the store. Reads the own log up to the end that the published
@@ -145,20 +147,40 @@ final class NodeReads implements Reads, EventLog, Receipts {
 
     @Override
     public List<PresentMember> members(Subject subject, String after, int max) {
-        Generation now = recovery.current();
-        return Arrays.stream(placement.shardsOf(subject))
-                .mapToObj(shard -> now.read(store -> store.shard(shard).presentMembers(subject, after, max)))
+        return merged(subject, shard -> shard.presentMembers(subject, after, max), Ids.UTF8_ORDER, max);
+    }
+
+    @Override
+    public List<PresentMember> membersBefore(Subject subject, String before, int max) {
+        return merged(
+                subject, shard -> shard.presentMembersBefore(subject, before, max), Ids.UTF8_ORDER.reversed(), max);
+    }
+
+    private List<PresentMember> merged(
+            Subject subject, Function<ShardReader, List<PresentMember>> page, Comparator<String> order, int max) {
+        return fromShardsOf(subject, page)
                 .flatMap(List::stream)
-                // The base count sorts last, so no page is too short because of it.
+                // The base count sorts last, so no page of likers is too short because of it.
                 .filter(present -> !present.member().equals(Relation.UNKNOWN_LIKERS))
-                .sorted(Comparator.comparing(PresentMember::member, Ids.UTF8_ORDER))
+                .sorted(Comparator.comparing(PresentMember::member, order))
                 .limit(max)
                 .toList();
     }
 
     @Override
-    public List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
-        return recovery.current().read(store -> store.memberRows(user, Relation.LIKE, after, max));
+    public PnVector storedColumns(Subject subject) {
+        return fromShardsOf(subject, shard -> shard.columns(subject)).reduce(PnVector.EMPTY, PnVector::sum);
+    }
+
+    private <T> Stream<T> fromShardsOf(Subject subject, Function<ShardReader, T> reading) {
+        Generation now = recovery.current();
+        return Arrays.stream(placement.shardsOf(subject))
+                .mapToObj(shard -> now.read(store -> reading.apply(store.shard(shard))));
+    }
+
+    @Override
+    public List<MemberRow> rowsOf(String member, int relation, Optional<MemberRow> after, int max) {
+        return recovery.current().read(store -> store.memberRows(member, relation, after, max));
     }
 
     @Override

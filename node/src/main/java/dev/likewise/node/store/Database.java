@@ -200,6 +200,26 @@ final class Database implements Wal, AutoCloseable {
         }
     }
 
+    /** As {@link #scan}, from the last row before {@code to} down to {@code from}. */
+    void scanBackwards(Family family, byte[] from, byte[] to, RowVisitor visitor) {
+        guard.enter();
+        reads.increment();
+        try (Slice lower = new Slice(from);
+                Slice upper = new Slice(to);
+                ReadOptions options =
+                        new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
+                RocksIterator rows = rocks.newIterator(handles.get(family), options)) {
+            for (rows.seekToLast(); rows.isValid() && visitor.visit(rows.key(), rows.value()); rows.prev()) {
+                guard.check();
+            }
+            rows.status();
+        } catch (RocksDBException e) {
+            throw unreadable(family, e);
+        } finally {
+            guard.leave();
+        }
+    }
+
     /** The caller must have entered the guard. */
     private void scan(Family family, byte[] from, byte[] to, ReadOptions options, RowVisitor visitor) {
         reads.increment();

@@ -45,7 +45,7 @@ final class ReplicaTable {
     static ReplicaTable read(Database database) {
         ReplicaTable replicas = new ReplicaTable();
         database.scan(Family.META, Keys.REPLICAS, Keys.after(Keys.REPLICAS), false, (key, value) -> {
-            ReplicaId id = Family.META.decode(key, () -> ReplicaId.parse(new ByteReader(value).text()));
+            ReplicaId id = Family.META.decode(key, () -> ReplicaId.parseColumn(new ByteReader(value).text()));
             replicas.load(Keys.lastNumber(key), id);
             return true;
         });

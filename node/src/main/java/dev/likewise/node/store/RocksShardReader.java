@@ -147,17 +147,32 @@ final class RocksShardReader implements ShardReader {
     @Override
     public List<PresentMember> presentMembers(Subject subject, String after, int limit) {
         byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
-        byte[] from = firstKey(subject, after);
         List<PresentMember> members = new ArrayList<>();
-        database.scan(Family.EDGES, from, Keys.after(prefix), false, (row, value) -> {
+        database.scan(Family.EDGES, firstKey(subject, after), Keys.after(prefix), false, collect(members, limit));
+        return members;
+    }
+
+    @Override
+    public List<PresentMember> presentMembersBefore(Subject subject, String before, int limit) {
+        byte[] prefix = Keys.subject(Keys.buffer(), shard, subject).toBytes();
+        byte[] end = before.isEmpty()
+                ? Keys.after(prefix)
+                : Keys.register(Keys.buffer(), shard, new RegisterKey(subject, before))
+                        .toBytes();
+        List<PresentMember> members = new ArrayList<>();
+        database.scanBackwards(Family.EDGES, prefix, end, collect(members, limit));
+        return members;
+    }
+
+    private Database.RowVisitor collect(List<PresentMember> members, int limit) {
+        return (row, value) -> {
             Register register = register(row, value).register();
             if (register.present()) {
                 RegisterKey key = Family.EDGES.decode(row, () -> Keys.register(row));
                 members.add(new PresentMember(key.member(), register));
             }
             return members.size() < limit;
-        });
-        return members;
+        };
     }
 
     /** The key at which a page of a subject's registers begins; {@code after} is "" for the first page. */

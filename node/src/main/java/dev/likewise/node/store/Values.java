@@ -1,5 +1,6 @@
 package dev.likewise.node.store;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -30,7 +31,8 @@ final class Values {
     private static final int PRESENT = 1;
     private static final int EXPLICIT_CREDITS = 2;
     private static final int SINCE = 4;
-    private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE;
+    private static final int BODY = 8;
+    private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE | BODY;
 
     private static final int STATE_VERSION = 3;
 
@@ -52,12 +54,13 @@ final class Values {
 
     /**
      * Writes a register other than {@link StoredRegister#NONE}: time (8 bytes), the writer's number (varint), flags (1
-     * byte). Three optional parts follow:
+     * byte). Four optional parts follow:
      *
      * <ul>
      *   <li>{@code since} (8 bytes), if it differs from the time.
      *   <li>The credits: a count, then number and zigzag amount of each. The usual credits are left out: none for an
      *       absent register, the writer's +1 for a present one.
+     *   <li>The body: its rank and its length (varints), then its bytes.
      *   <li>For a tombstone, the seq of its record (varint).
      * </ul>
      */
@@ -69,7 +72,10 @@ final class Values {
                 : register.credits().isEmpty();
         out.u64(stamp.time().packed()).varint(numbers.applyAsInt(stamp.replica()));
         boolean repeated = !register.since().equals(stamp.time());
-        out.u8((register.present() ? PRESENT : 0) | (plain ? 0 : EXPLICIT_CREDITS) | (repeated ? SINCE : 0));
+        out.u8((register.present() ? PRESENT : 0)
+                | (plain ? 0 : EXPLICIT_CREDITS)
+                | (repeated ? SINCE : 0)
+                | (register.body().isNone() ? 0 : BODY));
         if (repeated) {
             out.u64(register.since().packed());
         }
@@ -78,6 +84,11 @@ final class Values {
             register.credits()
                     .forEach((replica, amount) ->
                             out.varint(numbers.applyAsInt(replica)).zigzag(amount));
+        }
+        if (!register.body().isNone()) {
+            out.varint(register.body().rank())
+                    .varint(register.body().size())
+                    .raw(register.body().bytes());
         }
         return register.present() ? out : out.varint(stored.tombstoneSeq());
     }
@@ -93,9 +104,10 @@ final class Values {
         HybridTimestamp since = (flags & SINCE) != 0 ? new HybridTimestamp(in.u64()) : time;
         boolean present = (flags & PRESENT) != 0;
         Credits credits = (flags & EXPLICIT_CREDITS) != 0 ? readCredits(in, replicas) : plain(present, writer);
+        Body body = (flags & BODY) != 0 ? Body.of(in.varint(), in.raw(in.count())) : Body.NONE;
         long seq = present ? 0 : in.varint();
         in.end();
-        return new StoredRegister(new Register(new Stamp(time, writer), present, credits, since), seq);
+        return new StoredRegister(new Register(new Stamp(time, writer), present, credits, since, body), seq);
     }
 
     private static Credits plain(boolean present, ReplicaId writer) {

@@ -7,6 +7,7 @@ import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -35,7 +36,8 @@ class CountLaneTest {
 
     private static Input lane(LogPosition end, long likes) {
         return new Input.Received(
-                PEER, new Message.CountLane(end, new TreeMap<>(Map.of(POST, new PnCounter(likes, 0)))));
+                PEER,
+                new Message.CountLane(end, new TreeMap<>(Map.of(POST, PnVector.of(PEER, new PnCounter(likes, 0))))));
     }
 
     /** The peer's first record: one like. */
@@ -44,7 +46,7 @@ class CountLaneTest {
         RecordBuilder builder = new RecordBuilder(PEER);
         builder.tap(
                 RegisterKey.like("p1", "theirs"), new Register(new Stamp(time, PEER), true, Credits.of(PEER, 1)), true);
-        return builder.seal(1, 0, time, Map.of(POST, new PnCounter(1, 0)));
+        return builder.seal(1, 0, time, Map.of(POST, PnVector.of(PEER, new PnCounter(1, 0))));
     }
 
     private static Input records(StoredRecord record) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.engine.Mailbox.ShardInput;
@@ -106,7 +107,8 @@ class MailboxTest {
     }
 
     private static ShardInput lane() {
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>(Map.of(Subject.post("p"), new PnCounter(1, 0)));
+        NavigableMap<Subject, PnVector> columns =
+                new TreeMap<>(Map.of(Subject.post("p"), PnVector.of(PEER, new PnCounter(1, 0))));
         return new ShardInput(0, new Input.Received(PEER, new Message.CountLane(new LogPosition(1, 1), columns)));
     }
 

@@ -294,10 +294,24 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     }
 
     @Override
-    public synchronized List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
+    public List<PresentMember> membersBefore(Subject subject, String before, int max) {
+        return members(subject, "", Integer.MAX_VALUE).stream()
+                .filter(row -> before.isEmpty() || Ids.UTF8_ORDER.compare(row.member(), before) < 0)
+                .sorted(Comparator.comparing(PresentMember::member, Ids.UTF8_ORDER.reversed()))
+                .limit(max)
+                .toList();
+    }
+
+    @Override
+    public PnVector storedColumns(Subject subject) {
+        return columns(subject);
+    }
+
+    @Override
+    public synchronized List<MemberRow> rowsOf(String user, int relation, Optional<MemberRow> after, int max) {
         failIfTold();
         return registers.entrySet().stream()
-                .filter(register -> register.getKey().subject().relation() == Relation.LIKE
+                .filter(register -> register.getKey().subject().relation() == relation
                         && register.getKey().member().equals(user)
                         && register.getValue().present())
                 .map(register ->

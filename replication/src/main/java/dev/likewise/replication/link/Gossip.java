@@ -145,7 +145,7 @@ public final class Gossip {
             report(now, link, frame.getReport());
         } else {
             // The region ignores an unknown kind of frame, which comes from a newer version.
-            Frames.forShard(frame)
+            Frames.forShard(frame, link.peer())
                     .ifPresentOrElse(
                             brought -> deliver(now, link, brought.shard(), brought.message()),
                             () -> region.received(now, link.peer(), frame));

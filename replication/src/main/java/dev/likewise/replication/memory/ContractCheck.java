@@ -57,8 +57,8 @@ final class ContractCheck {
         commit.columns().forEach((subject, written) -> {
             PnVector before = held.columnsOf(subject);
             written.forEach((replica, column) -> require(
-                    retired.contains(replica)
-                            || commit.state().derived().contains(replica)
+                    retired.contains(replica.owner())
+                            || commit.state().derived().contains(replica.owner())
                             || (column.equals(PnCounter.ZERO)
                                     && before.column(replica).net() == 0)
                             || column.covers(before.column(replica)),

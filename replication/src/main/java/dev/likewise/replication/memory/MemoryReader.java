@@ -70,13 +70,26 @@ final class MemoryReader implements ShardReader {
 
     @Override
     public List<PresentMember> presentMembers(Subject subject, String after, int limit) {
-        return read(
-                image -> image.registersOf(subject).tailMap(new RegisterKey(subject, after), false).entrySet().stream()
-                        .filter(entry -> entry.getValue().register().present())
-                        .limit(limit)
-                        .map(entry -> new PresentMember(
-                                entry.getKey().member(), entry.getValue().register()))
-                        .toList());
+        return read(image ->
+                present(image.registersOf(subject).tailMap(new RegisterKey(subject, after), false), limit));
+    }
+
+    @Override
+    public List<PresentMember> presentMembersBefore(Subject subject, String before, int limit) {
+        return read(image -> {
+            NavigableMap<RegisterKey, StoredRegister> all =
+                    image.registersOf(subject).descendingMap();
+            return present(before.isEmpty() ? all : all.tailMap(new RegisterKey(subject, before), false), limit);
+        });
+    }
+
+    private static List<PresentMember> present(NavigableMap<RegisterKey, StoredRegister> registers, int limit) {
+        return registers.entrySet().stream()
+                .filter(entry -> entry.getValue().register().present())
+                .limit(limit)
+                .map(entry -> new PresentMember(
+                        entry.getKey().member(), entry.getValue().register()))
+                .toList();
     }
 
     @Override

@@ -336,6 +336,7 @@ final class ShardImage {
             }
             int ids = key.subject().id().length() + key.member().length();
             return ids
+                    + stored.register().body().size()
                     + 2L * NUMBER
                     + (long) CREDIT * stored.register().credits().size();
         }

@@ -60,10 +60,12 @@ final class ColumnPurging {
         }
     }
 
-    /** The value from which the own column of a subject continues. */
-    PnCounter ownColumn(StepState step, Subject subject) {
-        PnCounter held = step.column(subject, self);
-        return any && held.equals(PnCounter.ZERO) ? rules.continuesAt(step.peek(nameless(subject), self)) : held;
+    /** The value from which an own column of a subject continues. */
+    PnCounter ownColumn(StepState step, Subject subject, ReplicaId column) {
+        PnCounter held = step.column(subject, column);
+        return any && held.equals(PnCounter.ZERO)
+                ? rules.continuesAt(step.peek(nameless(subject)).column(column))
+                : held;
     }
 
     /** Subjects with equal hashes share a value. That is harmless, because any larger value with a net of 0 will do. */
@@ -101,13 +103,12 @@ final class ColumnPurging {
     }
 
     private void delete(StepState step, Subject subject, Seen seen) {
-        PnCounter own = seen.columns().column(self);
-        if (!own.equals(PnCounter.ZERO)) {
-            Subject kept = nameless(subject);
-            step.setColumn(kept, self, PnCounter.merge(step.column(kept, self), own));
-            log.column(kept);
+        Subject kept = nameless(subject);
+        seen.columns().ownedBy(self).forEach((id, own) -> {
+            step.setColumn(kept, id, PnCounter.merge(step.column(kept, id), own));
+            log.column(kept, id);
             any = true;
-        }
+        });
         seen.columns().forEach((replica, column) -> step.setColumn(subject, replica, PnCounter.ZERO));
         // A member whose disk is put back to before these records sees from this that it must start over.
         Map<ReplicaId, LogPosition> needed = new TreeMap<>();

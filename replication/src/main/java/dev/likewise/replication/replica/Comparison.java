@@ -212,7 +212,9 @@ final class Comparison implements AutoCloseable {
 
     /** Ignores {@link Register#since}, because peers of older versions do not keep it. */
     private static boolean isSame(Register one, Register other) {
-        return one.present() == other.present() && one.credits().equals(other.credits());
+        return one.present() == other.present()
+                && one.credits().equals(other.credits())
+                && one.body().equals(other.body());
     }
 
     private void endBucketIfDone() {

@@ -1,7 +1,7 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
@@ -137,8 +137,9 @@ final class CountLaneSender {
     }
 
     private Outcome.Send frame(StepState step, PeerState peer, LogPosition end, Backlog backlog) {
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
-        backlog.take(step.now.ticks(), end.seq()).forEach(subject -> columns.put(subject, step.peek(subject, self)));
+        NavigableMap<Subject, PnVector> columns = new TreeMap<>();
+        backlog.take(step.now.ticks(), end.seq())
+                .forEach(subject -> columns.put(subject, step.peek(subject).ownedBy(self)));
         return new Outcome.Send(peer.peer, new Message.CountLane(end, columns));
     }
 

@@ -1,7 +1,6 @@
 package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -25,7 +24,7 @@ final class CountLaneValues {
     /** A report that was made before a message of the count lane can arrive up to this much later. */
     static final long CONFIRM_MILLIS = 3_000;
 
-    private record Value(long seq, PnCounter column) {}
+    private record Value(long seq, PnVector columns) {}
 
     /** The values of one origin, in the order of their record numbers. */
     private static final class Origin {
@@ -33,9 +32,9 @@ final class CountLaneValues {
         private LogPosition newest = LogPosition.START;
         private long heardAt;
 
-        private PnCounter column(Subject subject) {
+        private PnVector columns(Subject subject) {
             Value value = values.get(subject);
-            return value == null ? PnCounter.ZERO : value.column();
+            return value == null ? PnVector.EMPTY : value.columns();
         }
     }
 
@@ -54,7 +53,7 @@ final class CountLaneValues {
      * @param end the position at which the origin's log reaches these columns
      * @param applied the number of the origin's last record that is applied here
      */
-    void take(StepState step, ReplicaId origin, LogPosition end, Map<Subject, PnCounter> columns, long applied) {
+    void take(StepState step, ReplicaId origin, LogPosition end, Map<Subject, PnVector> columns, long applied) {
         Origin known = origins.computeIfAbsent(origin, added -> new Origin());
         boolean late = end.seq() < known.newest.seq();
         if (late || !rules.isAhead(end.seq(), applied)) {
@@ -62,10 +61,10 @@ final class CountLaneValues {
         }
         known.newest = end;
         known.heardAt = step.now.ticks();
-        columns.forEach((subject, column) -> {
+        columns.forEach((subject, owned) -> {
             Value older = known.values.remove(subject);
             if (older != null || known.values.size() < settings.subjectsMax()) {
-                known.values.put(subject, new Value(end.seq(), column));
+                known.values.put(subject, new Value(end.seq(), owned));
                 show(step, subject);
             }
         });
@@ -137,11 +136,8 @@ final class CountLaneValues {
     /** The columns to show: the component-wise maximum of the stored columns and the values of the count lane. */
     PnVector over(Subject subject, PnVector columns) {
         PnVector shown = columns;
-        for (Map.Entry<ReplicaId, Origin> origin : origins.entrySet()) {
-            PnCounter ahead = origin.getValue().column(subject);
-            if (!shown.column(origin.getKey()).covers(ahead)) {
-                shown = shown.with(origin.getKey(), PnCounter.merge(shown.column(origin.getKey()), ahead));
-            }
+        for (Origin origin : origins.values()) {
+            shown = PnVector.merge(shown, origin.columns(subject));
         }
         return shown;
     }

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
@@ -21,14 +22,16 @@ import java.util.Map;
 final class Counting {
     private static final int REPAIRS_MAX = 10_000;
 
+    private record Column(Subject subject, ReplicaId id) {}
+
     private final ReplicaId self;
     private final Rules rules;
     private final RetiredColumns retired;
     private final ColumnPurging purgedColumns;
     private final OwnLog log;
 
-    /** For each repaired subject, the number of the own record that holds the repair. */
-    private final Map<Subject, Long> repairs = new HashMap<>();
+    /** For each repaired column, the number of the own record that holds the repair. */
+    private final Map<Column, Long> repairs = new HashMap<>();
 
     /** Repairs up to this own record are forgotten. */
     private long forgottenUpTo;
@@ -43,19 +46,24 @@ final class Counting {
     }
 
     /**
-     * Replaces the register of a loaded key, and moves the own column by {@code CountingRule.correction}.
+     * Replaces the register of a loaded key, and moves the own columns by {@code CountingRule.correction}.
      *
-     * @return by how much the own column has moved
+     * @return by how much the own columns have moved together; 0 if only the kind has changed
      */
     int replace(StepState step, RegisterKey key, StoredRegister replacement) {
         Register old = step.register(key).register();
         step.setRegister(key, replacement);
-        int own = rules.correction(old, replacement.register(), self);
-        if (own != 0) {
-            step.setColumn(
-                    key.subject(),
-                    self,
-                    purgedColumns.ownColumn(step, key.subject()).plus(own));
+        int own = 0;
+        for (ReplicaId column : CountingRule.columns(old, replacement.register(), self)) {
+            int by = rules.correction(old, replacement.register(), column);
+            if (by != 0) {
+                step.setColumn(
+                        key.subject(),
+                        column,
+                        purgedColumns.ownColumn(step, key.subject(), column).plus(by));
+                log.moved(key, column, by);
+                own += by;
+            }
         }
         retired.replaced(step, key, old, replacement.register());
         return own;
@@ -64,7 +72,8 @@ final class Counting {
     /** Writes the tombstone of a loaded key again, without its credits. Peers merge it like a tap. */
     void settle(StepState step, RegisterKey key) {
         Register settled = rules.settled(step.register(key).register(), self, step.state.clock());
-        log.rewrite(step, key, settled, replace(step, key, StoredRegister.of(settled, log.openSeq())));
+        log.rewrite(key, settled, replace(step, key, StoredRegister.of(settled, log.openSeq())));
+        log.sealIfFull(step);
     }
 
     /**
@@ -80,8 +89,9 @@ final class Counting {
         int moved = replace(step, key, StoredRegister.of(heard, seq));
         if (moved != 0) {
             step.corrections++;
-            log.correction(step, key, moved);
+            log.correction(key, moved);
         }
+        log.sealIfFull(step);
         return true;
     }
 
@@ -105,22 +115,23 @@ final class Counting {
      */
     void repair(StepState step, Input.Repair repair) {
         Subject subject = repair.subject();
-        if (repair.measuredAt() < repairs.getOrDefault(subject, forgottenUpTo)) {
+        Column column = new Column(subject, self.forKind(repair.kind()));
+        if (repair.measuredAt() < repairs.getOrDefault(column, forgottenUpTo)) {
             return;
         }
         PnCounter repaired;
         try {
-            repaired = purgedColumns.ownColumn(step, subject).plus(repair.missing());
+            repaired = purgedColumns.ownColumn(step, subject, column.id()).plus(repair.missing());
         } catch (ArithmeticException outOfRange) {
             // No column can hold this difference. The next audit reports it again.
             return;
         }
-        step.setColumn(subject, self, repaired);
+        step.setColumn(subject, column.id(), repaired);
         if (repairs.size() >= REPAIRS_MAX) {
             repairs.clear();
             forgottenUpTo = log.openSeq();
         }
-        repairs.put(subject, log.openSeq());
-        log.column(subject);
+        repairs.put(column, log.openSeq());
+        log.column(subject, column.id());
     }
 }

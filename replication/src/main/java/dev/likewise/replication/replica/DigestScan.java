@@ -15,7 +15,9 @@ import dev.likewise.replication.wire.Chain;
 import dev.likewise.replication.wire.ChunkBuilder;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -90,7 +92,7 @@ final class DigestScan {
         private final ShardMoment moment;
         private final ReplicaId replica;
         private Subject at;
-        private long credits;
+        private final Map<ReplicaId, Long> credits = new HashMap<>();
         private Optional<Subject> lastColumns = Optional.empty();
         private boolean over;
         private boolean right = true;
@@ -106,12 +108,21 @@ final class DigestScan {
                 endSubject();
                 at = subject;
             }
-            credits += register.credits().of(replica);
+            register.credits().forEach((column, amount) -> {
+                if (column.owner().equals(replica)) {
+                    credits.merge(column, (long) amount, Long::sum);
+                }
+            });
         }
 
         private void endSubject() {
-            right &= at == null || moment.columns(at).column(replica).net() == credits;
-            credits = 0;
+            if (at != null) {
+                moment.columns(at)
+                        .ownedBy(replica)
+                        .forEach((id, column) -> credits.merge(id, -column.net(), Long::sum));
+                right &= credits.values().stream().allMatch(difference -> difference == 0);
+            }
+            credits.clear();
         }
 
         /** After the last register: checks the next subjects for columns without any register. */
@@ -120,7 +131,7 @@ final class DigestScan {
             at = null;
             List<SubjectColumns> found = moment.columns(lastColumns, subjects);
             for (SubjectColumns row : found) {
-                boolean counted = row.columns().column(replica).net() != 0;
+                boolean counted = !row.columns().ownedBy(replica).counting().isEmpty();
                 right &= !counted || !moment.registers(row.subject(), "", 1).isEmpty();
                 lastColumns = Optional.of(row.subject());
             }

@@ -1,6 +1,8 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Register;
@@ -56,6 +58,7 @@ public sealed interface Input {
         private final long ageMicros;
         private final Optional<Stamp> again;
         private final Optional<Dated> dated;
+        private final Optional<Change> change;
         private long waitedMicros;
 
         /**
@@ -68,7 +71,12 @@ public sealed interface Input {
          * @param ageMicros age of the tap when the driver read it, 0 for just now; a tap with an age may be superseded
          */
         public Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros) {
-            this(key, present, session, ageMicros, Optional.empty(), Optional.empty());
+            this(key, present, session, ageMicros, Optional.empty());
+        }
+
+        /** As {@link #Tap(RegisterKey, boolean, HybridTimestamp, long)}. If there is a change, it makes the register. */
+        public Tap(RegisterKey key, boolean present, HybridTimestamp session, long ageMicros, Optional<Change> change) {
+            this(key, present, session, ageMicros, Optional.empty(), Optional.empty(), change);
         }
 
         /** A tap that another system took. It changes nothing if the register is as new as its date (ADR 0027). */
@@ -79,7 +87,8 @@ public sealed interface Input {
                     HybridTimestamp.ZERO,
                     0,
                     Optional.empty(),
-                    Optional.of(imported));
+                    Optional.of(imported),
+                    Optional.empty());
         }
 
         /** A tap that an earlier replica of this node took and then lost. */
@@ -93,7 +102,10 @@ public sealed interface Input {
                     Optional.of(new Dated(
                             lost.key(),
                             lost.register().weight(),
-                            lost.register().since())));
+                            lost.register().since(),
+                            lost.register().kind(),
+                            lost.register().body())),
+                    Optional.empty());
         }
 
         private Tap(
@@ -102,7 +114,9 @@ public sealed interface Input {
                 HybridTimestamp session,
                 long ageMicros,
                 Optional<Stamp> again,
-                Optional<Dated> dated) {
+                Optional<Dated> dated,
+                Optional<Change> change) {
+            this.change = change;
             this.key = key;
             this.present = present;
             this.session = session;
@@ -143,6 +157,16 @@ public sealed interface Input {
             return dated;
         }
 
+        /** The register that this tap makes of the old one; empty if the tap writes nothing. */
+        public final Optional<Register> apply(Register old, Stamp stamp) {
+            if (dated.isPresent()) {
+                return Optional.of(dated.get().apply(old, stamp));
+            }
+            return change.isPresent()
+                    ? change.get().apply(old, stamp)
+                    : Optional.of(CountingRule.tap(old, present, stamp));
+        }
+
         /**
          * Notes how long the tap has waited in the driver. The driver calls this before the step, on the same thread.
          */
@@ -176,12 +200,23 @@ public sealed interface Input {
      *
      * @param weight see {@link Register#weight}; above 1 only for a base count
      * @param date when the user tapped; it may be of any age
+     * @param kind see {@link Register#kind}
      */
-    record Dated(RegisterKey key, int weight, HybridTimestamp date) {
+    record Dated(RegisterKey key, int weight, HybridTimestamp date, int kind, Body body) {
+        /** A plain like, or a removal. */
+        public Dated(RegisterKey key, int weight, HybridTimestamp date) {
+            this(key, weight, date, 0, Body.NONE);
+        }
+
         public Dated {
             if (weight < 0 || weight > (key.isBase() ? Register.WEIGHT_MAX : 1)) {
                 throw new IllegalArgumentException("weight: " + weight + " (expected: 0 or 1, or a base count)");
             }
+        }
+
+        private Register apply(Register old, Stamp stamp) {
+            // A removal must also win over a rank that it did not know.
+            return CountingRule.tap(old, weight, kind, weight > 0 || body.isRanked() ? body : old.body(), date, stamp);
         }
 
         /** Whether a register already says this, or something newer. */
@@ -263,8 +298,14 @@ public sealed interface Input {
      * @param subject the subject of the column
      * @param missing the sum of the own credits minus the net of the own column; may be negative
      * @param measuredAt the number of the last own record when the audit read both
+     * @param kind which of the subject's own columns differs
      */
-    record Repair(Subject subject, long missing, long measuredAt) implements Input {
+    record Repair(Subject subject, long missing, long measuredAt, int kind) implements Input {
+        /** For the column of kind 0. */
+        public Repair(Subject subject, long missing, long measuredAt) {
+            this(subject, missing, measuredAt, 0);
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.repair(this);

@@ -1,6 +1,5 @@
 package dev.likewise.replication.replica;
 
-import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
@@ -15,6 +14,7 @@ import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Takes local taps: chooses a stamp above everything that the user can have seen, and writes the register.
@@ -88,9 +88,11 @@ final class LocalTaps {
             if (!wins(stamp, old)) {
                 return result(step, tap, Kind.SUPERSEDED, old, old);
             }
-            register = tap.dated()
-                    .map(dated -> CountingRule.tap(old, dated.weight(), dated.date(), stamp))
-                    .orElseGet(() -> CountingRule.tap(old, tap.present(), stamp));
+            Optional<Register> made = tap.apply(old, stamp);
+            if (made.isEmpty() || !rules.mayWrite(made.get(), old, step.state.horizon())) {
+                return result(step, tap, Kind.SUPERSEDED, old, old);
+            }
+            register = made.get();
             if (register.credits().size() > RecordBuilder.CREDITS_MAX) {
                 throw new ArithmeticException("credits of more replicas than a register may carry");
             }
@@ -99,12 +101,13 @@ final class LocalTaps {
         }
         int moved = counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
         if (tap.key().isBase()) {
-            log.rewrite(step, tap.key(), register, moved);
+            log.rewrite(tap.key(), register, moved);
         } else {
             log.tap(tap.key(), register, moved);
         }
         rememberFutureTap(tap, register, step.now);
-        return result(step, tap, old.weight() == register.weight() ? Kind.UNCHANGED : Kind.CHANGED, old, register);
+        boolean same = old.weight() == register.weight() && old.kind() == register.kind();
+        return result(step, tap, same ? Kind.UNCHANGED : Kind.CHANGED, old, register);
     }
 
     /** Whether a stamp wins over a register. It must also win over a settling that is still to come. */
@@ -196,7 +199,7 @@ final class LocalTaps {
     private Stamp datedStamp(Input.Tap tap, Register old, HybridTimestamp floor) {
         Input.Dated dated = tap.dated().orElseThrow();
         boolean superseded = tap.again()
-                .map(original -> !rules.mayTakeAgain(original, old.stamp()))
+                .map(original -> dated.body().rank() <= old.body().rank() && !rules.mayTakeAgain(original, old.stamp()))
                 .orElseGet(() -> dated.isSupersededBy(old));
         if (superseded) {
             return Stamp.NEVER;

@@ -173,7 +173,7 @@ public final class LostTaps {
         List<Tap> taps = new ArrayList<>();
         for (int i = 0; i < held.size(); i++) {
             Register register = theirs.get(i).stored().register();
-            if (register.stamp().isAfter(held.get(i).register().stamp())) {
+            if (register.winsOver(held.get(i).register())) {
                 judge(theirs.get(i).key(), register).ifPresent(taps::add);
             }
         }

@@ -2,7 +2,7 @@ package dev.likewise.replication.replica;
 
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -118,7 +118,7 @@ public sealed interface Message {
     }
 
     /** The sender's own columns of some subjects, as they are after its record {@code end}. */
-    record CountLane(LogPosition end, NavigableMap<Subject, PnCounter> columns) implements Message {
+    record CountLane(LogPosition end, NavigableMap<Subject, PnVector> columns) implements Message {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.lane(this);

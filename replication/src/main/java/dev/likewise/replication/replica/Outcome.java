@@ -102,11 +102,11 @@ public record Outcome(
 
         /** What a tap did. */
         public enum Kind {
-            /** The tap changed the presence in the local register. */
+            /** The tap changed the presence or the kind in the local register. */
             CHANGED,
-            /** The presence was already as wanted. Only the stamp changed. */
+            /** Presence and kind were already as wanted. Only the stamp or the body changed. */
             UNCHANGED,
-            /** The register or the session has a newer tap. Nothing was written. */
+            /** The register or the session has a newer tap, or the tap's change does not apply. Nothing was written. */
             SUPERSEDED,
             /**
              * The wall clock is outside 2020 to 2100, or no timestamp is left. Nothing was written. This also covers a

@@ -2,7 +2,7 @@ package dev.likewise.replication.replica;
 
 import dev.likewise.crdt.HybridClock;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -10,6 +10,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,7 @@ final class OwnLog {
     private final int recordBytes;
     private final Rules rules;
     private final HybridClock clock;
-    private final Set<Subject> moved = new HashSet<>();
+    private final Map<Subject, Set<ReplicaId>> moved = new HashMap<>();
     private LogPosition end;
     private RecordBuilder open;
 
@@ -50,37 +51,36 @@ final class OwnLog {
     /** Adds a tap. The caller adds its receipt, and then calls {@link #sealIfFull}. */
     void tap(RegisterKey key, Register register, int by) {
         open.tap(key, register, rules.isEvent(by));
-        moved(key, by);
     }
 
     /** Adds a register that is no like or unlike of a user. The feed shows its change as a correction. */
-    void rewrite(StepState step, RegisterKey key, Register register, int by) {
+    void rewrite(RegisterKey key, Register register, int by) {
         open.tap(key, register, false);
-        correction(step, key, by);
+        correction(key, by);
     }
 
     void receipt(Receipt receipt) {
         open.receipt(receipt);
     }
 
-    /** The own column has moved without a tap, because another replica's register has won. */
-    void correction(StepState step, RegisterKey key, int by) {
+    /** The own columns have moved without a tap, because another replica's register has won. */
+    void correction(RegisterKey key, int by) {
         if (rules.isToldAsCorrection(by)) {
             open.correction(key, by);
         }
-        moved(key, by);
-        sealIfFull(step);
     }
 
-    /** The own column of a subject has changed without a register. The record carries the column, but no event. */
-    void column(Subject subject) {
-        moved.add(subject);
-    }
-
-    private void moved(RegisterKey key, int by) {
-        if (by != 0) {
-            moved.add(key.subject());
+    /** A replaced register has moved one of the own columns. */
+    void moved(RegisterKey key, ReplicaId column, int by) {
+        column(key.subject(), column);
+        if (column.kind() != 0 && rules.isToldByKind(by)) {
+            open.kindChange(key, column.kind(), by);
         }
+    }
+
+    /** One of the own columns has changed. The record carries the column. */
+    void column(Subject subject, ReplicaId column) {
+        moved.computeIfAbsent(subject, first -> new HashSet<>()).add(column);
     }
 
     void sealIfFull(StepState step) {
@@ -94,8 +94,9 @@ final class OwnLog {
         if (open.isEmpty() && moved.isEmpty()) {
             return;
         }
-        Map<Subject, PnCounter> columns = new TreeMap<>();
-        moved.forEach(subject -> columns.put(subject, step.column(subject, self)));
+        Map<Subject, PnVector> columns = new TreeMap<>();
+        moved.forEach((subject, ids) -> ids.forEach(id -> columns.put(
+                subject, columns.getOrDefault(subject, PnVector.EMPTY).with(id, step.column(subject, id)))));
         StoredRecord sealed = open.seal(openSeq(), end.chain(), clock.highWater(), columns);
         step.add(sealed);
         end = sealed.position();

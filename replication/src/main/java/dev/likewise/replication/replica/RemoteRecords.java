@@ -83,8 +83,8 @@ final class RemoteRecords {
         step.advance(origin, record.position());
         if (rules.takesColumn(origin, self, step.members.isRetired(origin))) {
             decoded.columns()
-                    .forEach((subject, column) ->
-                            step.setColumn(subject, origin, rules.heardColumn(step.column(subject, origin), column)));
+                    .forEach((subject, owned) -> owned.forEach((id, column) ->
+                            step.setColumn(subject, id, rules.heardColumn(step.column(subject, id), column))));
         }
         if (origin.isSiblingOf(self)) {
             step.receipts.addAll(decoded.receipts());

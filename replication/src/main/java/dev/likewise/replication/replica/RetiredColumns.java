@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
@@ -88,15 +89,17 @@ final class RetiredColumns {
     /** Applies the counting rule for all retired replicas when a register is replaced. */
     void replaced(StepState step, RegisterKey key, Register old, Register replacement) {
         for (ReplicaId retired : derived) {
-            move(step, key.subject(), retired, rules.derivedCorrection(old, replacement, retired));
+            for (ReplicaId column : CountingRule.columns(old, replacement, retired)) {
+                move(step, key.subject(), column, rules.derivedCorrection(old, replacement, column));
+            }
         }
-        if (pass != null) {
-            for (ReplicaId retired : pass.targets) {
-                int d = rules.derivedCorrection(old, replacement, retired);
+        for (ReplicaId retired : pass == null ? Set.<ReplicaId>of() : pass.targets) {
+            for (ReplicaId column : CountingRule.columns(old, replacement, retired)) {
+                int d = rules.derivedCorrection(old, replacement, column);
                 if (pass.isThrough(key.subject())) {
-                    move(step, key.subject(), retired, d);
+                    move(step, key.subject(), column, d);
                 } else if (d != 0) {
-                    pass.collect(key.subject(), retired, d);
+                    pass.collect(key.subject(), column, d);
                 }
             }
         }
@@ -197,8 +200,7 @@ final class RetiredColumns {
             } else {
                 registers.removeFirst();
                 lastRegister = Optional.of(stored.key());
-                targets.forEach(retired ->
-                        addUp(retired, stored.stored().register().credits().of(retired)));
+                stored.stored().register().credits().forEach(this::addUp);
             }
         }
 
@@ -212,14 +214,12 @@ final class RetiredColumns {
 
         /** An existing column must be overwritten, even if no register has a credit. */
         private void begin(PnVector held) {
-            targets.stream()
-                    .filter(retired -> !held.column(retired).equals(PnCounter.ZERO))
-                    .forEach(retired -> sums.putIfAbsent(retired, 0L));
+            held.forEach((column, value) -> addUp(column, 0));
         }
 
-        private void addUp(ReplicaId retired, long credit) {
-            if (credit != 0) {
-                sums.merge(retired, credit, Long::sum);
+        private void addUp(ReplicaId column, int credit) {
+            if (targets.contains(column.owner())) {
+                sums.merge(column, (long) credit, Long::sum);
             }
         }
 
@@ -234,7 +234,7 @@ final class RetiredColumns {
         }
 
         private void set(StepState step, Subject subject, ReplicaId retired, long sum) {
-            PnCounter held = step.peek(subject, retired);
+            PnCounter held = step.peek(subject).column(retired);
             PnCounter column = PnCounter.ofNet(rules.derivedNet(sum, held.net()));
             if (!held.equals(column)) {
                 step.setColumn(subject, retired, column);

@@ -4,6 +4,7 @@ import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -47,6 +48,11 @@ class Rules {
         return moved != 0;
     }
 
+    /** Whether the own log lists this change of a column whose kind is not 0. */
+    boolean isToldByKind(int moved) {
+        return moved != 0;
+    }
+
     /** Whether the own log lists this change of the own column as a correction. */
     boolean isToldAsCorrection(int moved) {
         return moved != 0;
@@ -56,7 +62,16 @@ class Rules {
 
     /** Whether a register from another replica replaces the one held. */
     boolean replaces(Register heard, Register held) {
-        return heard.stamp().isAfter(held.stamp());
+        return heard.winsOver(held);
+    }
+
+    /**
+     * Whether a local tap may write a register. A ranked register must not begin at or below the horizon: its key may
+     * have a final tombstone that is purged here, and that another replica still has.
+     */
+    boolean mayWrite(Register made, Register old, HybridTimestamp horizon) {
+        boolean begins = old.isNever() && made.present() && made.body().isRanked();
+        return made.winsOver(old) && !(begins && made.since().compareTo(horizon) <= 0);
     }
 
     /** Whether a record is the next one to apply. No gap is ever skipped. */
@@ -71,7 +86,7 @@ class Rules {
 
     /** Whether a column from a peer is taken: not the own column, and not that of a retired replica. */
     boolean takesColumn(ReplicaId column, ReplicaId self, boolean retired) {
-        return !column.equals(self) && !retired;
+        return !column.owner().equals(self) && !retired;
     }
 
     /** Merges a received column into the local one. */
@@ -109,7 +124,7 @@ class Rules {
             CountLaneValues beside,
             ReplicaId origin,
             LogPosition end,
-            Map<Subject, PnCounter> columns,
+            Map<Subject, PnVector> columns,
             long appliedSeq) {
         beside.take(step, origin, end, columns, appliedSeq);
     }

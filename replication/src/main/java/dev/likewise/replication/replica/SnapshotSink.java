@@ -288,7 +288,7 @@ final class SnapshotSink {
     private void merge(StepState step, DecodedChunk chunk) {
         chunk.columns()
                 .forEach((subject, columns) -> columns.forEach((replica, column) -> {
-                    if (rules.takesColumn(replica, self, step.members.isRetired(replica))) {
+                    if (rules.takesColumn(replica, self, step.members.isRetired(replica.owner()))) {
                         hear(step, subject, replica, column);
                     }
                 }));

@@ -189,16 +189,17 @@ final class StepState {
         return columns(subject).column(replica);
     }
 
-    /** Like {@link #column}, but does not fill the cache. For subjects that are probably not read again. */
-    PnCounter peek(Subject subject, ReplicaId replica) {
+    /** Like {@link #columns}, but does not fill the cache. For subjects that are probably not read again. */
+    PnVector peek(Subject subject) {
         PnVector known = columns.get(subject);
-        return (known != null ? known : cache.peek(subject, store)).column(replica);
+        return known != null ? known : cache.peek(subject, store);
     }
 
-    /** The subjects for which the step has changed a replica's column. */
+    /** The subjects for which the step has changed a column of a replica. */
     List<Subject> moved(ReplicaId replica) {
         return changedColumns.entrySet().stream()
-                .filter(entry -> entry.getValue().containsKey(replica))
+                .filter(entry -> entry.getValue().keySet().stream()
+                        .anyMatch(column -> column.owner().equals(replica)))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -58,6 +58,13 @@ public interface ShardReader {
      */
     List<PresentMember> presentMembers(Subject subject, String after, int limit);
 
+    /**
+     * As {@link #presentMembers}, in the reverse order.
+     *
+     * @param before the last id of the previous call; "" to begin at the end
+     */
+    List<PresentMember> presentMembersBefore(Subject subject, String before, int limit);
+
     /** A present member and its register. */
     record PresentMember(String member, Register register) {}
 

@@ -1,8 +1,8 @@
 package dev.likewise.replication.wire;
 
-import static dev.likewise.replication.wire.Columnar.ABSENT;
 import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
@@ -46,11 +46,15 @@ public final class ChunkBuilder {
     /** Adds a register. */
     public void register(RegisterKey key, Register register) {
         ReplicaId replica = register.stamp().replica();
-        Credits credits = register.credits();
-        boolean plain = register.present() ? credits.isOnly(replica) : credits.isEmpty();
+        int flags = Columnar.flags(register);
         long micros = register.stamp().time().micros();
-        if (!plain) {
-            addCredits(chunk.getEdgeMembersCount(), credits);
+        if ((flags & EXPLICIT_CREDITS) != 0) {
+            addCredits(chunk.getEdgeMembersCount(), register.credits());
+        }
+        if ((flags & Columnar.BODY) != 0) {
+            chunk.addBodyRanks(register.body().rank());
+            chunk.addBodyBytes(UnsafeByteOperations.unsafeWrap(register.body().bytes()));
+            bytes += register.body().size() + ROW_BYTES;
         }
         if (!register.since().equals(register.stamp().time())) {
             chunk.addSinceEdges(chunk.getEdgeMembersCount());
@@ -62,7 +66,7 @@ public final class ChunkBuilder {
         chunk.addEdgeReplicas(indexOf(replica));
         chunk.addEdgeMicros(micros - previousMicros);
         chunk.addEdgeCounters(register.stamp().time().counter());
-        chunk.addEdgeFlags((register.present() ? 0 : ABSENT) | (plain ? 0 : EXPLICIT_CREDITS));
+        chunk.addEdgeFlags(flags);
         previousMicros = micros;
         bytes += ROW_BYTES + key.member().length();
     }

@@ -7,6 +7,7 @@ import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
@@ -23,12 +24,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** Reads a chunk of a snapshot and refuses what {@link ChunkBuilder} could not have written. */
 public final class ChunkReader {
-    private static final int FLAGS = ABSENT | EXPLICIT_CREDITS;
+    private static final int FLAGS = ABSENT | EXPLICIT_CREDITS | Columnar.BODY;
 
     private final SnapshotChunk chunk;
     private final List<Subject> subjects;
@@ -38,7 +40,7 @@ public final class ChunkReader {
         this.chunk = chunk;
         require(chunk.getVersion() == ChunkBuilder.VERSION, "a version that is not known; update this node");
         subjects = Columnar.subjects(chunk.getSubjectIdsList(), chunk.getSubjectRelationsList());
-        replicas = chunk.getReplicasList().stream().map(ReplicaId::parse).toList();
+        replicas = chunk.getReplicasList().stream().map(ReplicaId::parseColumn).toList();
     }
 
     /**
@@ -85,16 +87,18 @@ public final class ChunkReader {
                 Columnar.since(chunk.getSinceEdgesList(), chunk.getSinceTimesList());
         List<DecodedChunk.Row> registers = new ArrayList<>(n);
         Set<RegisterKey> seen = new HashSet<>();
+        Queue<Body> bodies = Columnar.bodies(chunk.getBodyRanksList(), chunk.getBodyBytesList());
         long micros = 0;
         for (int i = 0; i < n; i++) {
             micros = Math.addExact(micros, chunk.getEdgeMicros(i));
             RegisterKey key = new RegisterKey(
                     subjects.get(cell(chunk.getEdgeSubjectsList(), i)), Ids.check("member", chunk.getEdgeMembers(i)));
             require(seen.add(key), "a register given twice");
-            registers.add(new DecodedChunk.Row(key, register(key, i, micros, explicit, since)));
+            registers.add(new DecodedChunk.Row(key, register(key, i, micros, explicit, since, bodies)));
         }
         require(explicit.isEmpty(), "listed credits that belong to no register");
         require(since.isEmpty(), "a since time that belongs to no register");
+        require(bodies.isEmpty(), "a body that belongs to no register");
         return registers;
     }
 
@@ -103,12 +107,14 @@ public final class ChunkReader {
             int i,
             long micros,
             NavigableMap<Integer, Credits> explicit,
-            NavigableMap<Integer, HybridTimestamp> since) {
+            NavigableMap<Integer, HybridTimestamp> since,
+            Queue<Body> bodies) {
         int flags = cell(chunk.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         ReplicaId replica = replicas.get(cell(chunk.getEdgeReplicasList(), i));
+        require(replica.kind() == 0, "a stamp that names a column");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));
-        return Columnar.register(key, i, flags, new Stamp(time, replica), explicit, since);
+        return Columnar.register(key, i, flags, new Stamp(time, replica), explicit, since, bodies);
     }
 
     /**

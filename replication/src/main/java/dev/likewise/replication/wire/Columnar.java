@@ -1,5 +1,7 @@
 package dev.likewise.replication.wire;
 
+import com.google.protobuf.ByteString;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
@@ -8,11 +10,13 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.TreeMap;
 
 /** The encoding that records and snapshot chunks share: lists of equal length, omitted if they hold only zeros. */
@@ -26,7 +30,29 @@ final class Columnar {
     /** Flag of a row: its credits are listed. Without it a like has +1 of its writer, and a tombstone has none. */
     static final int EXPLICIT_CREDITS = 4;
 
+    /** Flag of a row: the next of the listed bodies belongs to it. */
+    static final int BODY = 8;
+
     private Columnar() {}
+
+    /** The flags that records and chunks share. */
+    static int flags(Register register) {
+        Credits credits = register.credits();
+        boolean plain = register.present() ? credits.isOnly(register.stamp().replica()) : credits.isEmpty();
+        return (register.present() ? 0 : ABSENT)
+                | (plain ? 0 : EXPLICIT_CREDITS)
+                | (register.body().isNone() ? 0 : BODY);
+    }
+
+    /** Reads the listed bodies, in the order of their registers. */
+    static Queue<Body> bodies(List<Long> ranks, List<ByteString> bytes) {
+        requireLength("body_bytes", bytes.size(), ranks.size(), false);
+        Queue<Body> bodies = new ArrayDeque<>(ranks.size());
+        for (int i = 0; i < ranks.size(); i++) {
+            bodies.add(Body.of(ranks.get(i), bytes.get(i).toByteArray()));
+        }
+        return bodies;
+    }
 
     static boolean allZero(List<Integer> column) {
         for (int i = 0; i < column.size(); i++) {
@@ -54,21 +80,24 @@ final class Columnar {
         }
     }
 
-    /** Builds the register of a row, and removes the entries that it uses from the two maps. */
+    /** Builds the register of a row, and removes the entries that it uses from the two maps and the queue. */
     static Register register(
             RegisterKey key,
             int row,
             int flags,
             Stamp stamp,
             Map<Integer, Credits> explicit,
-            Map<Integer, HybridTimestamp> since) {
+            Map<Integer, HybridTimestamp> since,
+            Queue<Body> bodies) {
         boolean present = (flags & ABSENT) == 0;
         Credits credits = (flags & EXPLICIT_CREDITS) != 0
                 ? explicit.remove(row)
                 : present ? Credits.of(stamp.replica(), 1) : Credits.NONE;
         require(credits != null, "a register whose listed credits are missing");
         require(credits.sum() <= 1 || key.isBase(), "a user who counts more than once");
-        return new Register(stamp, present, credits, Objects.requireNonNullElse(since.remove(row), stamp.time()));
+        Body body = (flags & BODY) == 0 ? Body.NONE : bodies.poll();
+        require(body != null, "a register whose body is missing");
+        return new Register(stamp, present, credits, Objects.requireNonNullElse(since.remove(row), stamp.time()), body);
     }
 
     /** The dictionary of subjects. */

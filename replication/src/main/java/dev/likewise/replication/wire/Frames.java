@@ -7,6 +7,7 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -142,7 +143,7 @@ public final class Frames {
     public record ForShard(int shard, Message message) {}
 
     /** Decodes a shard's message. Empty if the frame is for the link itself, or has an unknown kind. */
-    public static Optional<ForShard> forShard(Frame frame) {
+    public static Optional<ForShard> forShard(Frame frame, ReplicaId sender) {
         return Optional.ofNullable(
                 switch (frame.getKindCase()) {
                     case RECORDS -> new ForShard(frame.getRecords().getShard(), message(frame.getRecords()));
@@ -155,7 +156,7 @@ public final class Frames {
                         new ForShard(frame.getSnapshotPart().getShard(), message(frame.getSnapshotPart()));
                     case SNAPSHOT_GONE ->
                         new ForShard(frame.getSnapshotGone().getShard(), message(frame.getSnapshotGone()));
-                    case LANE -> new ForShard(frame.getLane().getShard(), message(frame.getLane()));
+                    case LANE -> new ForShard(frame.getLane().getShard(), message(frame.getLane(), sender));
                     case DIGEST -> new ForShard(frame.getDigest().getShard(), message(frame.getDigest()));
                     case DIGEST_ROWS -> new ForShard(frame.getDigestRows().getShard(), message(frame.getDigestRows()));
                     default -> null;
@@ -236,29 +237,53 @@ public final class Frames {
                 .setSeq(message.end().seq())
                 .setChain(message.end().chain());
         boolean onlyLikes = message.columns().keySet().stream().allMatch(subject -> subject.relation() == 1);
-        message.columns().forEach((subject, column) -> {
+        message.columns().forEach((subject, owned) -> {
             lane.addSubjectIds(subject.id());
             if (!onlyLikes) {
                 lane.addSubjectRelations(subject.relation() - 1);
             }
-            lane.addPositives(column.positive());
-            lane.addNegatives(column.negative());
+            int row = lane.getPositivesCount();
+            lane.addPositives(0).addNegatives(0);
+            owned.forEach((id, column) -> {
+                if (id.kind() == 0) {
+                    lane.setPositives(row, column.positive()).setNegatives(row, column.negative());
+                } else {
+                    lane.addKindRows(row).addKindKinds(id.kind());
+                    lane.addKindPositives(column.positive()).addKindNegatives(column.negative());
+                }
+            });
         });
         return lane.build();
     }
 
-    static Message.CountLane message(Lane frame) {
+    static Message.CountLane message(Lane frame, ReplicaId sender) {
         int n = frame.getSubjectIdsCount();
         int relations = frame.getSubjectRelationsCount();
-        boolean even = frame.getPositivesCount() == n && frame.getNegativesCount() == n;
+        int kinds = frame.getKindRowsCount();
+        boolean even = frame.getPositivesCount() == n
+                && frame.getNegativesCount() == n
+                && frame.getKindKindsCount() == kinds
+                && frame.getKindPositivesCount() == kinds
+                && frame.getKindNegativesCount() == kinds;
         if (!even || (relations != 0 && relations != n)) {
             throw new IllegalArgumentException("a lane frame with columns of different lengths");
         }
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
+        List<Subject> subjects = new ArrayList<>(n);
+        NavigableMap<Subject, PnVector> columns = new TreeMap<>();
         for (int i = 0; i < n; i++) {
             int relation = relations == 0 ? 1 : 1 + frame.getSubjectRelations(i);
             Subject subject = new Subject(relation, Ids.check("subject", frame.getSubjectIds(i)));
-            columns.put(subject, new PnCounter(frame.getPositives(i), frame.getNegatives(i)));
+            subjects.add(subject);
+            columns.put(
+                    subject, PnVector.EMPTY.with(sender, new PnCounter(frame.getPositives(i), frame.getNegatives(i))));
+        }
+        for (int i = 0; i < kinds; i++) {
+            if (frame.getKindRows(i) < 0 || frame.getKindRows(i) >= n) {
+                throw new IllegalArgumentException("a lane frame with a column that belongs to no subject");
+            }
+            Subject subject = subjects.get(frame.getKindRows(i));
+            PnCounter column = new PnCounter(frame.getKindPositives(i), frame.getKindNegatives(i));
+            columns.put(subject, columns.get(subject).with(sender.forKind(frame.getKindKinds(i)), column));
         }
         return new Message.CountLane(new LogPosition(frame.getSeq(), frame.getChain()), columns);
     }

@@ -1,12 +1,12 @@
 package dev.likewise.replication.wire;
 
-import static dev.likewise.replication.wire.Columnar.ABSENT;
 import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
 import static dev.likewise.replication.wire.Columnar.REFRESH;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -23,14 +23,17 @@ import java.util.Map;
 
 /** Collects the content of one log record and encodes it once. {@code record.proto} describes the format. */
 public final class RecordBuilder {
-    /** The format that is written. */
+    /** The format of a record without kinds and bodies. Nodes of all versions read it. */
     static final int VERSION = 1;
+
+    /** The format of a record with kinds or bodies. An older node would count it wrongly, so it must refuse it. */
+    static final int VERSION_WITH_KINDS = 2;
 
     /** The most replicas with credits in one register. Taps and records that exceed it are refused. */
     public static final int CREDITS_MAX = 256;
 
     /** No tap with its receipt, and no correction, makes {@link #bytes} grow by more than this. */
-    public static final int ROW_BYTES_MAX = 1 << 15;
+    public static final int ROW_BYTES_MAX = 1 << 16;
 
     // Upper bounds for each part without its texts: tags, lengths, and all numbers at their longest.
     private static final int FRAME_BYTES = 128;
@@ -52,11 +55,15 @@ public final class RecordBuilder {
 
     /** Adds a tap that the origin took; the stamp's replica is the origin. */
     public void tap(RegisterKey key, Register register, boolean changed) {
-        Credits credits = register.credits();
-        boolean plain = register.present() ? credits.isOnly(origin) : credits.isEmpty();
+        int flags = Columnar.flags(register);
         long micros = register.stamp().time().micros();
-        if (!plain) {
-            addCredits(record.getEdgeMembersCount(), credits);
+        if ((flags & EXPLICIT_CREDITS) != 0) {
+            addCredits(record.getEdgeMembersCount(), register.credits());
+        }
+        if ((flags & Columnar.BODY) != 0) {
+            record.addBodyRanks(register.body().rank());
+            record.addBodyBytes(UnsafeByteOperations.unsafeWrap(register.body().bytes()));
+            bytes += register.body().size() + ROW_BYTES;
         }
         if (!register.since().equals(register.stamp().time())) {
             record.addSinceEdges(record.getEdgeMembersCount());
@@ -67,8 +74,7 @@ public final class RecordBuilder {
         record.addEdgeSubjects(indexOf(key.subject()));
         record.addEdgeMicros(micros - previous.time().micros());
         record.addEdgeCounters(register.stamp().time().counter());
-        record.addEdgeFlags(
-                (register.present() ? 0 : ABSENT) | (changed ? 0 : REFRESH) | (plain ? 0 : EXPLICIT_CREDITS));
+        record.addEdgeFlags(flags | (changed ? 0 : REFRESH));
         previous = register.stamp();
         bytes += utf8Length(key.member()) + ROW_BYTES;
     }
@@ -108,6 +114,16 @@ public final class RecordBuilder {
         bytes += utf8Length(key.member()) + ROW_BYTES;
     }
 
+    /** Adds a change of the origin's credit for a kind other than 0. */
+    public void kindChange(RegisterKey key, int kind, int delta) {
+        record.addKindMembers(key.member());
+        record.addKindSubjects(indexOf(key.subject()));
+        record.addKindKinds(kind);
+        record.addKindDeltas(delta);
+        // The kind's column comes with the seal.
+        bytes += utf8Length(key.member()) + ROW_BYTES + SUBJECT_BYTES;
+    }
+
     /** Whether there is nothing to seal. */
     public boolean isEmpty() {
         return subjects.isEmpty() && record.getReceiptsCount() == 0;
@@ -124,21 +140,25 @@ public final class RecordBuilder {
      * @param seq its number
      * @param previousChain the chain of the record before, 0 if there is none
      * @param committedAt the origin's clock now
-     * @param columns the origin's columns now, of those subjects where they changed
+     * @param columns those of the origin's columns that have changed, as they are now
      */
     public StoredRecord seal(
-            long seq, long previousChain, HybridTimestamp committedAt, Map<Subject, PnCounter> columns) {
+            long seq, long previousChain, HybridTimestamp committedAt, Map<Subject, PnVector> columns) {
         record.setCommittedAt(committedAt.packed());
-        columns.forEach((subject, column) -> {
+        columns.forEach((subject, owned) -> owned.forEach((id, column) -> {
             record.addColumnSubjects(indexOf(subject));
+            record.addColumnKinds(id.kind());
             record.addColumnPositives(column.positive());
             record.addColumnNegatives(column.negative());
-        });
+        }));
         subjects.keySet().forEach(subject -> {
             record.addSubjectIds(subject.id());
             record.addSubjectRelations(subject.relation() - 1);
         });
         dropZeroColumns();
+        if (record.getColumnKindsCount() + record.getKindKindsCount() + record.getBodyRanksCount() > 0) {
+            record.setVersion(VERSION_WITH_KINDS);
+        }
         return chained(seq, previousChain, record.build());
     }
 
@@ -165,6 +185,9 @@ public final class RecordBuilder {
         }
         if (Columnar.allZero(record.getColumnSubjectsList())) {
             record.clearColumnSubjects();
+        }
+        if (Columnar.allZero(record.getColumnKindsList())) {
+            record.clearColumnKinds();
         }
         if (Columnar.allZero(record.getCorrectionSubjectsList())) {
             record.clearCorrectionSubjects();

@@ -7,10 +7,12 @@ import static dev.likewise.replication.wire.Columnar.cell;
 import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -25,11 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 
 /** Reads one log record and refuses what {@link RecordBuilder} could not have written. */
 public final class RecordReader {
-    private static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS;
+    private static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS | Columnar.BODY;
 
     private final ReplicaId origin;
     private final LogRecord record;
@@ -56,9 +59,9 @@ public final class RecordReader {
     }
 
     private DecodedRecord decode() {
-        if (record.getVersion() != RecordBuilder.VERSION) {
-            throw new IllegalArgumentException("record of version " + record.getVersion() + " (expected: "
-                    + RecordBuilder.VERSION + "); update this node");
+        if (record.getVersion() != RecordBuilder.VERSION && record.getVersion() != RecordBuilder.VERSION_WITH_KINDS) {
+            throw new IllegalArgumentException("record of version " + record.getVersion() + " (expected: up to "
+                    + RecordBuilder.VERSION_WITH_KINDS + "); update this node");
         }
         subjects = Columnar.subjects(record.getSubjectIdsList(), record.getSubjectRelationsList());
         List<DecodedRecord.Tap> taps = readTaps();
@@ -67,7 +70,8 @@ public final class RecordReader {
                 taps,
                 readColumns(),
                 readCorrections(),
-                readReceipts(taps));
+                readReceipts(taps),
+                readKindChanges());
     }
 
     private List<Receipt> readReceipts(List<DecodedRecord.Tap> taps) {
@@ -94,43 +98,53 @@ public final class RecordReader {
         NavigableMap<Integer, HybridTimestamp> since =
                 Columnar.since(record.getSinceEdgesList(), record.getSinceTimesList());
         List<DecodedRecord.Tap> taps = new ArrayList<>(n);
+        Queue<Body> bodies = Columnar.bodies(record.getBodyRanksList(), record.getBodyBytesList());
         long micros = 0;
         for (int i = 0; i < n; i++) {
             micros = Math.addExact(micros, record.getEdgeMicros(i));
-            taps.add(readTap(i, micros, explicit, since));
+            taps.add(readTap(i, micros, explicit, since, bodies));
         }
         require(explicit.isEmpty(), "listed credits that belong to no register");
         require(since.isEmpty(), "a since time that belongs to no register");
+        require(bodies.isEmpty(), "a body that belongs to no register");
         return taps;
     }
 
     private DecodedRecord.Tap readTap(
-            int i, long micros, Map<Integer, Credits> explicit, Map<Integer, HybridTimestamp> since) {
+            int i,
+            long micros,
+            Map<Integer, Credits> explicit,
+            Map<Integer, HybridTimestamp> since,
+            Queue<Body> bodies) {
         int flags = cell(record.getEdgeFlagsList(), i);
         require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
         RegisterKey key = key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i);
-        Register register = Columnar.register(key, i, flags, new Stamp(time, origin), explicit, since);
+        Register register = Columnar.register(key, i, flags, new Stamp(time, origin), explicit, since, bodies);
         return new DecodedRecord.Tap(key, register, (flags & REFRESH) == 0);
     }
 
     private NavigableMap<Integer, Credits> readCredits() {
         List<ReplicaId> replicas = new ArrayList<>();
         replicas.add(origin);
-        record.getReplicasList().forEach(text -> replicas.add(ReplicaId.parse(text)));
+        record.getReplicasList().forEach(text -> replicas.add(ReplicaId.parseColumn(text)));
         return Columnar.credits(
                 record.getCreditEdgesList(), record.getCreditReplicasList(), record.getCreditAmountsList(), replicas);
     }
 
-    private Map<Subject, PnCounter> readColumns() {
+    private Map<Subject, PnVector> readColumns() {
         int n = record.getColumnPositivesCount();
         requireLength("column_subjects", record.getColumnSubjectsCount(), n, true);
         requireLength("column_negatives", record.getColumnNegativesCount(), n, false);
-        Map<Subject, PnCounter> columns = new TreeMap<>();
+        requireLength("column_kinds", record.getColumnKindsCount(), n, true);
+        Map<Subject, PnVector> columns = new TreeMap<>();
         for (int i = 0; i < n; i++) {
             Subject subject = subjects.get(cell(record.getColumnSubjectsList(), i));
             PnCounter column = new PnCounter(record.getColumnPositives(i), record.getColumnNegatives(i));
-            require(columns.put(subject, column) == null, "two columns of one subject");
+            ReplicaId id = origin.forKind(cell(record.getColumnKindsList(), i));
+            PnVector known = columns.getOrDefault(subject, PnVector.EMPTY);
+            require(known.column(id).equals(PnCounter.ZERO), "two columns of one subject");
+            columns.put(subject, known.with(id, column));
         }
         return columns;
     }
@@ -149,6 +163,22 @@ public final class RecordReader {
         return corrections;
     }
 
+    private List<DecodedRecord.KindChange> readKindChanges() {
+        int n = record.getKindMembersCount();
+        requireLength("kind_subjects", record.getKindSubjectsCount(), n, false);
+        requireLength("kind_kinds", record.getKindKindsCount(), n, false);
+        requireLength("kind_deltas", record.getKindDeltasCount(), n, false);
+        List<DecodedRecord.KindChange> changes = new ArrayList<>(n);
+        for (int i = 0; i < n; i++) {
+            int kind = record.getKindKinds(i);
+            require(kind > 0 && kind < Register.KINDS, "a kind out of range");
+            require(record.getKindDeltas(i) != 0, "a kind that changes by zero");
+            changes.add(new DecodedRecord.KindChange(
+                    key(record.getKindMembers(i), record.getKindSubjectsList(), i), kind, record.getKindDeltas(i)));
+        }
+        return changes;
+    }
+
     private RegisterKey key(String member, List<Integer> subjectColumn, int i) {
         return new RegisterKey(subjects.get(cell(subjectColumn, i)), Ids.check("member", member));
     }
@@ -161,18 +191,23 @@ public final class RecordReader {
      * @param columns the origin's changed columns, with their values after the record
      * @param corrections the changes of these columns that remote registers caused
      * @param receipts the answers to taps with an idempotency key, for the origin's siblings
+     * @param kindChanges the changes of the columns whose kind is not 0, whatever caused them
      */
     public record DecodedRecord(
             HybridTimestamp committedAt,
             List<Tap> taps,
-            Map<Subject, PnCounter> columns,
+            Map<Subject, PnVector> columns,
             List<Correction> corrections,
-            List<Receipt> receipts) {
+            List<Receipt> receipts,
+            List<KindChange> kindChanges) {
 
         /** One tap. {@code changed} says whether it changed the presence at its origin. */
         public record Tap(RegisterKey key, Register register, boolean changed) {}
 
         /** A remote register has changed the origin's credit for a key by {@code delta}, which is never 0. */
         public record Correction(RegisterKey key, int delta) {}
+
+        /** The origin's credit for one kind of a key has changed by {@code delta}. Neither number is 0. */
+        public record KindChange(RegisterKey key, int kind, int delta) {}
     }
 }

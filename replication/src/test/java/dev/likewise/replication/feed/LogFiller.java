@@ -3,6 +3,7 @@ package dev.likewise.replication.feed;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -98,7 +99,8 @@ final class LogFiller {
         ShardState state = store.shard(shard).state();
         long chain = state.applied().of(SELF).chain();
         HybridTimestamp now = HybridTimestamp.ofMicros(++micros - shard * skewMicros);
-        StoredRecord record = builder.seal(seq, chain, now, Map.of(Subject.post("p" + shard), new PnCounter(seq, 0)));
+        StoredRecord record = builder.seal(
+                seq, chain, now, Map.of(Subject.post("p" + shard), PnVector.of(SELF, new PnCounter(seq, 0))));
         ShardState next = state.with(state.applied().with(SELF, record.position()), now);
         store.commit(List.of(new Commit(shard, List.of(), new TreeMap<>(), List.of(record), next)));
     }

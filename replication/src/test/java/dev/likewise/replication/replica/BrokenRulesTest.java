@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -82,10 +83,10 @@ class BrokenRulesTest {
                             CountLaneValues beside,
                             ReplicaId origin,
                             LogPosition end,
-                            Map<Subject, PnCounter> columns,
+                            Map<Subject, PnVector> columns,
                             long appliedSeq) {
-                        columns.forEach((subject, column) ->
-                                step.setColumn(subject, origin, PnCounter.merge(step.column(subject, origin), column)));
+                        columns.forEach((subject, column) -> step.setColumn(
+                                subject, origin, PnCounter.merge(step.column(subject, origin), column.column(origin))));
                     }
                 }),
                 broken("what came ahead of its record stays when the record is there", "count-lane", new Rules() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -88,8 +89,8 @@ class CountLaneSenderTest {
 
         assertThat(behind.sends()).hasSize(1);
         assertThat(lanes(behind.sends()).get(0).columns())
-                .containsEntry(post("p"), new PnCounter(2, 0))
-                .containsEntry(post("q"), new PnCounter(1, 0));
+                .containsEntry(post("p"), PnVector.of(a.id, new PnCounter(2, 0)))
+                .containsEntry(post("q"), PnVector.of(a.id, new PnCounter(1, 0)));
     }
 
     @Test
@@ -101,7 +102,7 @@ class CountLaneSenderTest {
         Message.CountLane frame = lanes(behind.sends()).get(0);
         assertThat(frame.end())
                 .isEqualTo(behind.commit().orElseThrow().state().applied().of(a.id));
-        assertThat(frame.columns()).containsOnly(Map.entry(post("p"), a.column("p", a.id)));
+        assertThat(frame.columns()).containsOnly(Map.entry(post("p"), PnVector.of(a.id, a.column("p", a.id))));
     }
 
     @Test
@@ -142,7 +143,7 @@ class CountLaneSenderTest {
         }
 
         assertThat(lanes(sent)).hasSize(2);
-        assertThat(lanes(sent).get(1).columns()).containsEntry(post("p"), new PnCounter(42, 0));
+        assertThat(lanes(sent).get(1).columns()).containsEntry(post("p"), PnVector.of(a.id, new PnCounter(42, 0)));
     }
 
     @Test
@@ -205,7 +206,7 @@ class CountLaneSenderTest {
 
         int firstRecord = sent.indexOf(
                 sent.stream().filter(CountLaneSenderTest::isRecords).findFirst().orElseThrow());
-        NavigableMap<Subject, PnCounter> said = new TreeMap<>();
+        NavigableMap<Subject, PnVector> said = new TreeMap<>();
         lanes(sent.subList(0, firstRecord)).forEach(lane -> {
             assertThat(lane.columns()).hasSizeLessThanOrEqualTo(4);
             lane.columns()
@@ -213,8 +214,9 @@ class CountLaneSenderTest {
                             .as("%s comes once", subject)
                             .isNull());
         });
-        assertThat(said).hasSize(11).containsEntry(post("hot"), new PnCounter(30, 0));
-        said.forEach((subject, column) -> assertThat(column).as(subject.id()).isEqualTo(a.column(subject.id(), a.id)));
+        assertThat(said).hasSize(11).containsEntry(post("hot"), PnVector.of(a.id, new PnCounter(30, 0)));
+        said.forEach((subject, column) ->
+                assertThat(column).as(subject.id()).isEqualTo(PnVector.of(a.id, a.column(subject.id(), a.id))));
     }
 
     @Test
@@ -230,7 +232,8 @@ class CountLaneSenderTest {
 
         assertThat(steps).isEqualTo(20);
         assertThat(sent).hasSize(2);
-        assertThat(lanes(sent.subList(0, 1)).get(0).columns()).containsEntry(post("p"), new PnCounter(40, 0));
+        assertThat(lanes(sent.subList(0, 1)).get(0).columns())
+                .containsEntry(post("p"), PnVector.of(a.id, new PnCounter(40, 0)));
         assertThat(isRecords(sent.get(1))).isTrue();
     }
 
@@ -257,7 +260,9 @@ class CountLaneSenderTest {
 
         assertThat(lanes(up.sends())).hasSize(1);
         assertThat(lanes(up.sends()).get(0).columns())
-                .containsOnly(Map.entry(post("p0"), new PnCounter(10, 0)), Map.entry(post("p1"), new PnCounter(10, 0)));
+                .containsOnly(
+                        Map.entry(post("p0"), PnVector.of(a.id, new PnCounter(10, 0))),
+                        Map.entry(post("p1"), PnVector.of(a.id, new PnCounter(10, 0))));
     }
 
     /** All but the first record was moved while it was on its way; what the lane said of it may be lost with the link. */

@@ -30,7 +30,8 @@ class CountLaneValuesTest {
 
     private static Input lane(ReplicaId from, long seq, PnCounter column) {
         return new Input.Received(
-                from, new Message.CountLane(new LogPosition(seq, 1), new TreeMap<>(Map.of(POST, column))));
+                from,
+                new Message.CountLane(new LogPosition(seq, 1), new TreeMap<>(Map.of(POST, PnVector.of(from, column)))));
     }
 
     private static Input.Report report(ReplicaId from, VersionVector applied) {
@@ -183,15 +184,16 @@ class CountLaneValuesTest {
                 new CountLaneSettings(100, 2_000, 3, 1),
                 standard.digestMillis());
         TestReplica few = new TestReplica(TestReplica.id("a"), small, new Rules());
-        NavigableMap<Subject, PnCounter> many = new TreeMap<>();
+        NavigableMap<Subject, PnVector> many = new TreeMap<>();
         for (int i = 0; i < 10; i++) {
-            many.put(Subject.post("p" + i), new PnCounter(1, 0));
+            many.put(Subject.post("p" + i), PnVector.of(B, new PnCounter(1, 0)));
         }
         few.step(Steps.at(1), new Input.Received(B, new Message.CountLane(new LogPosition(5, 1), many)));
         assertThat(few.ahead()).hasSize(3);
+        many.replaceAll((subject, column) -> PnVector.of(C, new PnCounter(1, 0)));
         few.step(Steps.at(2), new Input.Received(C, new Message.CountLane(new LogPosition(5, 1), many)));
         assertThat(few.ahead().get(Subject.post("p0")).size()).isEqualTo(2);
-        many.replaceAll((subject, column) -> new PnCounter(2, 0));
+        many.replaceAll((subject, column) -> PnVector.of(B, new PnCounter(2, 0)));
         few.step(Steps.at(3), new Input.Received(B, new Message.CountLane(new LogPosition(6, 1), many)));
 
         assertThat(few.ahead()).hasSize(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.StoredRecord;
@@ -36,10 +37,10 @@ class OwnLogTest {
         assertThat(decoded(a))
                 .extracting(DecodedRecord::columns)
                 .containsExactly(
-                        Map.of(POST, new PnCounter(1, 0)),
-                        Map.of(POST, new PnCounter(2, 0)),
-                        Map.of(POST, new PnCounter(2, 1)),
-                        Map.of(Subject.post("q"), new PnCounter(1, 0)));
+                        Map.of(POST, PnVector.of(a.id, new PnCounter(1, 0))),
+                        Map.of(POST, PnVector.of(a.id, new PnCounter(2, 0))),
+                        Map.of(POST, PnVector.of(a.id, new PnCounter(2, 1))),
+                        Map.of(Subject.post("q"), PnVector.of(a.id, new PnCounter(1, 0))));
         assertThat(a.applied(a.id)).isEqualTo(4);
     }
 
@@ -106,8 +107,8 @@ class OwnLogTest {
                 .flatExtracting(DecodedRecord::corrections)
                 .extracting(DecodedRecord.Correction::delta)
                 .containsExactly(-1, -1);
-        assertThat(log.get(2).columns()).isEqualTo(Map.of(POST, new PnCounter(2, 1)));
-        assertThat(log.get(3).columns()).isEqualTo(Map.of(POST, new PnCounter(2, 2)));
+        assertThat(log.get(2).columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(2, 1))));
+        assertThat(log.get(3).columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(2, 2))));
         b.audit();
     }
 

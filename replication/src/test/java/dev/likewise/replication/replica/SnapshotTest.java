@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -168,7 +169,8 @@ class SnapshotTest {
             cluster.step(A);
         }
         StoredRecord record = Steps.log(other, other.id).get(0);
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>(Map.of(Subject.post("p"), new PnCounter(1, 0)));
+        NavigableMap<Subject, PnVector> columns =
+                new TreeMap<>(Map.of(Subject.post("p"), PnVector.of(other.id, new PnCounter(1, 0))));
         cluster.step(C, new Input.Received(other.id, new Message.CountLane(record.position(), columns)));
         Outcome merging = cluster.step(C, Steps.records(other.id, List.of(record)));
 

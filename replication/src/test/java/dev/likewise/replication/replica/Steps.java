@@ -5,10 +5,10 @@ import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
@@ -56,7 +56,11 @@ final class Steps {
     static StoredRecord first(ReplicaId origin, RegisterKey key, Register register, PnCounter column) {
         RecordBuilder builder = new RecordBuilder(origin);
         builder.tap(key, register, true);
-        return builder.seal(1, 0, register.stamp().time(), Map.<Subject, PnCounter>of(key.subject(), column));
+        return builder.seal(
+                1,
+                0,
+                register.stamp().time(),
+                Map.of(key.subject(), PnVector.of(register.stamp().replica(), column)));
     }
 
     static VersionVector has(ReplicaId origin, long seq) {

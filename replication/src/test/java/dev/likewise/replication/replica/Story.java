@@ -220,7 +220,8 @@ final class Story implements TestCluster.Listener {
         cluster.step(
                 words.replica(2),
                 new Input.Received(
-                        message.from(), Frames.forShard(frame).orElseThrow().message()));
+                        message.from(),
+                        Frames.forShard(frame, message.from()).orElseThrow().message()));
     }
 
     /** One replica learns that another is retired. */

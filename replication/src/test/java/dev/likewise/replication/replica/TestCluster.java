@@ -201,7 +201,8 @@ final class TestCluster {
 
     private static Input input(Message message) {
         return new Input.Received(
-                message.from(), Frames.forShard(message.frame()).orElseThrow().message());
+                message.from(),
+                Frames.forShard(message.frame(), message.from()).orElseThrow().message());
     }
 
     /** Time passes, in heartbeats of a second: a report on every link and a tick for everybody. */

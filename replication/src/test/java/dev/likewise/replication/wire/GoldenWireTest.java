@@ -145,8 +145,8 @@ class GoldenWireTest {
         return HybridTimestamp.of(MICROS + after, 1);
     }
 
-    private static Map<Subject, PnCounter> columns(Subject subject, long positive, long negative) {
-        return Map.of(subject, new PnCounter(positive, negative));
+    private static Map<Subject, PnVector> columns(Subject subject, long positive, long negative) {
+        return Map.of(subject, PnVector.of(A, new PnCounter(positive, negative)));
     }
 
     private static String describe(DecodedRecord read) {
@@ -162,7 +162,8 @@ class GoldenWireTest {
         read.columns()
                 .forEach((subject, column) -> text.append("  column ")
                         .append(subject.relation() + ":" + subject.id())
-                        .append(" +" + column.positive() + " -" + column.negative() + "\n"));
+                        .append(" +" + column.column(A).positive() + " -"
+                                + column.column(A).negative() + "\n"));
         read.corrections()
                 .forEach(correction -> text.append("  correction ")
                         .append(describe(correction.key()))
@@ -232,9 +233,9 @@ class GoldenWireTest {
         frames.put("snapshot head", Frames.of(3, new Message.SnapshotPart(-7, 1, false, head(applied))));
         frames.put("snapshot chunk", Frames.of(3, new Message.SnapshotPart(-7, 2, true, chunk())));
         frames.put("snapshot gone", Frames.of(3, new Message.SnapshotGone(-7)));
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
-        columns.put(Subject.post("p1"), new PnCounter(3, 1));
-        columns.put(new Subject(2, "p1"), new PnCounter(1, 0));
+        NavigableMap<Subject, PnVector> columns = new TreeMap<>();
+        columns.put(Subject.post("p1"), PnVector.of(A, new PnCounter(3, 1)));
+        columns.put(new Subject(2, "p1"), PnVector.of(A, new PnCounter(1, 0)));
         frames.put("lane", Frames.of(5, new Message.CountLane(new LogPosition(9, -3), columns)));
         frames.put(
                 "digest", Frames.of(6, new Message.Digest(applied, List.of(ByteString.copyFromUtf8("a strong hash")))));

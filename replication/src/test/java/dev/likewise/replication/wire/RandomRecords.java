@@ -1,7 +1,7 @@
 package dev.likewise.replication.wire;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -35,9 +35,11 @@ final class RandomRecords {
             int delta = random.chance(90) ? random.between(1, 2) : random.between(1, Integer.MAX_VALUE);
             corrections.add(new DecodedRecord.Correction(random.pick(keys), random.coin() ? delta : -delta));
         }
-        NavigableMap<Subject, PnCounter> columns = new TreeMap<>();
-        random.some(keys).forEach(key -> columns.put(key.subject(), Values.COLUMN.draw(random)));
-        DecodedRecord content = new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of());
+        NavigableMap<Subject, PnVector> columns = new TreeMap<>();
+        random.some(keys).forEach(key -> columns.put(key.subject(), PnVector.of(origin, Values.COLUMN.draw(random))));
+        columns.values().removeIf(PnVector::isEmpty);
+        DecodedRecord content =
+                new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of(), List.of());
         return sealed(origin, content, Math.max(1, Values.NATURAL.draw(random)), random.anyLong());
     }
 

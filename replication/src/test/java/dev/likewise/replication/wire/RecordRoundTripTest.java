@@ -7,6 +7,7 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -88,13 +89,13 @@ class RecordRoundTripTest {
         RecordBuilder builder = new RecordBuilder(A);
         List<Subject> subjects = List.of(new Subject(1, "x"), new Subject(2, "x"), new Subject(255, "x"));
         subjects.forEach(subject -> builder.correction(new RegisterKey(subject, "m"), 1));
-        DecodedRecord read = RecordReader.read(
-                builder.seal(1, 0, HybridTimestamp.ZERO, Map.of(subjects.get(1), new PnCounter(1, 2))));
+        DecodedRecord read = RecordReader.read(builder.seal(
+                1, 0, HybridTimestamp.ZERO, Map.of(subjects.get(1), PnVector.of(A, new PnCounter(1, 2)))));
 
         assertThat(read.corrections())
                 .extracting(correction -> correction.key().subject())
                 .isEqualTo(subjects);
-        assertThat(read.columns()).containsOnly(Map.entry(subjects.get(1), new PnCounter(1, 2)));
+        assertThat(read.columns()).containsOnly(Map.entry(subjects.get(1), PnVector.of(A, new PnCounter(1, 2))));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -40,11 +41,14 @@ class RecordSizeTest {
 
     private static double bytesPerLike(IntFunction<String> post) {
         RecordBuilder builder = new RecordBuilder(A);
-        Map<Subject, PnCounter> columns = new TreeMap<>();
+        Map<Subject, PnVector> columns = new TreeMap<>();
         for (int i = 0; i < EDGES; i++) {
             RegisterKey key = RegisterKey.like(post.apply(i), String.format(Locale.ROOT, "user-%05d", i));
             builder.tap(key, like(MICROS + 37L * i), true);
-            columns.merge(key.subject(), new PnCounter(1_000_000, 1_000), (a, b) -> a.plus(1));
+            columns.merge(
+                    key.subject(),
+                    PnVector.of(A, new PnCounter(1_000_000, 1_000)),
+                    (a, b) -> a.with(A, a.column(A).plus(1)));
         }
         StoredRecord stored = builder.seal(1_000_000, 1, HybridTimestamp.ofMicros(MICROS), columns);
         int frame = Frames.of(15, Message.Records.of(List.of(stored))).getSerializedSize();
@@ -61,11 +65,11 @@ class RecordSizeTest {
             int bytes = character.getBytes(StandardCharsets.UTF_8).length;
             String suffix = character.repeat((128 - 7) / bytes);
             RecordBuilder builder = new RecordBuilder(A);
-            Map<Subject, PnCounter> columns = new TreeMap<>();
+            Map<Subject, PnVector> columns = new TreeMap<>();
             for (int i = 0; builder.bytes() < StoredRecord.MAX_BYTES - RecordBuilder.ROW_BYTES_MAX; i++) {
                 String id = String.format(Locale.ROOT, "%07d", i) + suffix;
                 builder.tap(RegisterKey.like(id, id), like(MICROS * (i % 2)), true);
-                columns.put(Subject.post(id), new PnCounter(Long.MAX_VALUE, Long.MAX_VALUE));
+                columns.put(Subject.post(id), PnVector.of(A, new PnCounter(Long.MAX_VALUE, Long.MAX_VALUE)));
             }
             int estimated = builder.bytes();
             StoredRecord stored = builder.seal(Long.MAX_VALUE, -1, HybridTimestamp.ofMicros(MICROS), columns);

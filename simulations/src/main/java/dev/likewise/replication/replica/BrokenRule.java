@@ -5,6 +5,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -261,10 +262,10 @@ public enum BrokenRule {
                 CountLaneValues beside,
                 ReplicaId origin,
                 LogPosition end,
-                Map<Subject, PnCounter> columns,
+                Map<Subject, PnVector> columns,
                 long appliedSeq) {
-            columns.forEach((subject, column) ->
-                    step.setColumn(subject, origin, PnCounter.merge(step.column(subject, origin), column)));
+            columns.forEach((subject, owned) -> owned.forEach(
+                    (id, column) -> step.setColumn(subject, id, PnCounter.merge(step.column(subject, id), column))));
         }
     }),
     /** Values of the count lane stay after their record has arrived. */

@@ -113,7 +113,8 @@ final class CommitLaws {
         History.Entry entry = log.append(record);
         world.counters.add(Counter.CORRECTIONS, entry.decoded().corrections().size());
         world.story.tell(node.index, shard, () -> "commits " + Story.record(record.seq(), entry.decoded()));
-        entry.decoded().columns().forEach((subject, column) -> {
+        entry.decoded().columns().forEach((subject, owned) -> {
+            PnCounter column = owned.column(node.id);
             PnCounter before = expected(node, shard).stands().column(subject, node.id);
             if (!column.covers(before)) {
                 throw new LawBroken("columns never shrink", node, shard, subject + ": was " + before);

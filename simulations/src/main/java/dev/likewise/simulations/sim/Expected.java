@@ -179,8 +179,8 @@ final class Expected {
                     keys.accept(tap.key());
                 }
             }
-            entry.decoded().columns().forEach((subject, column) -> {
-                columns.computeIfAbsent(subject, first -> new TreeMap<>()).put(origin, column);
+            entry.decoded().columns().forEach((subject, owned) -> {
+                columns.computeIfAbsent(subject, first -> new TreeMap<>()).putAll(owned.asMap());
                 subjects.accept(subject);
             });
         }

@@ -133,8 +133,9 @@ final class Story {
                 .forEach(correction ->
                         text.append(", " + key(correction.key()) + " corrected by " + correction.delta()));
         record.columns()
-                .forEach((subject, column) -> text.append(
-                        ", column of " + subject.id() + " +" + column.positive() + " -" + column.negative()));
+                .forEach((subject, owned) -> owned.forEach((id, column) ->
+                        text.append(", column of " + subject.id() + (id.kind() == 0 ? "" : " for kind " + id.kind())
+                                + " +" + column.positive() + " -" + column.negative())));
         return text.toString();
     }
 }

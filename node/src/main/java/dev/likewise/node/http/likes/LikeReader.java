@@ -169,9 +169,9 @@ public final class LikeReader {
                 .toList();
     }
 
-    /** See {@link Reads#likesOf}. */
+    /** The likes of a user, see {@link Reads#rowsOf}. */
     List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
-        return disk().likesOf(user, after, max);
+        return disk().rowsOf(user, Relation.LIKE, after, max);
     }
 
     /** For scans, which memory can never answer. */

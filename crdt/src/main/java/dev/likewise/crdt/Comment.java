@@ -1,0 +1,171 @@
+package dev.likewise.crdt;
+
+import dev.likewise.crdt.CountingRule.Change;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A comment, and the four ways to change one. A comment is one register: its status is the register's kind, and all
+ * else is the body. So the counting rule counts the comments of each status exactly.
+ *
+ * <p>The ranks decide between changes that did not know of each other (ADR 0034):
+ *
+ * <pre>
+ * deleted  wins over  the later verdict  wins over  edited  wins over  added
+ * </pre>
+ *
+ * @param author empty if the comment is deleted
+ * @param text plain text of at most {@link #TEXT_BYTES_MAX} bytes of UTF-8; empty if the comment is deleted
+ * @param mention the author of the reply that this comment answers; else empty
+ * @param editedMillis when the text was last changed, in milliseconds since 1970; 0 if never
+ */
+public record Comment(Status status, String author, String text, String mention, long editedMillis) {
+    /** The longest text, in bytes of UTF-8. */
+    public static final int TEXT_BYTES_MAX = 10_000;
+
+    /** All that remains of a deleted comment. It keeps the place of its replies. */
+    public static final Comment DELETED = new Comment(Status.DELETED, "", "", "", 0);
+
+    private static final long ADDED = 1;
+    private static final long EDITED = 2;
+
+    /** Who sees a comment. The order is part of the formats. */
+    public enum Status {
+        /** Everybody. */
+        VISIBLE,
+        /** Its author, until a moderator decides. */
+        PENDING,
+        /** Its author. Hidden words, a filter or a moderator have taken it out. */
+        FILTERED,
+        /** Its author, until the post's author approves it. */
+        RESTRICTED,
+        /** Nobody, for ever. */
+        DELETED;
+
+        private static final Status[] ALL = values();
+
+        /** The kind of a register with this status. It is never 0, so each change of a status is an event. */
+        @SuppressWarnings("EnumOrdinal") // the order is fixed
+        public int kind() {
+            return ordinal() + 1;
+        }
+
+        /** @throws IllegalArgumentException if no status has this kind */
+        public static Status ofKind(int kind) {
+            if (kind < 1 || kind > ALL.length) {
+                throw new IllegalArgumentException("status: " + kind + " (expected: 1 to " + ALL.length + ")");
+            }
+            return ALL[kind - 1];
+        }
+
+        /** The name in the API. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A comment that was never edited, and mentions nobody. */
+    public Comment(Status status, String author, String text) {
+        this(status, author, text, "", 0);
+    }
+
+    /**
+     * The comment in a register; empty if the register is absent.
+     *
+     * @throws IllegalArgumentException if the register holds something else
+     */
+    public static Optional<Comment> in(Register register) {
+        if (!register.present()) {
+            return Optional.empty();
+        }
+        Status status = Status.ofKind(register.kind());
+        if (status == Status.DELETED) {
+            return Optional.of(DELETED);
+        }
+        Canonical.Input in = new Canonical.Input(register.body().bytes());
+        // A later version may add fields at the end.
+        return Optional.of(new Comment(status, in.text(), in.text(), in.text(), in.unsigned()));
+    }
+
+    /**
+     * Adds this comment, unless the key has a register. So a retry changes nothing.
+     *
+     * @param made the time in the comment's id
+     */
+    public Change add(HybridTimestamp made) {
+        return (old, stamp) -> old.isNever()
+                ? Optional.of(CountingRule.tap(
+                        old, 1, status.kind(), body(ADDED), HybridTimestamp.min(made, stamp.time()), stamp))
+                : Optional.empty();
+    }
+
+    /**
+     * Replaces the text of an author's comment. An edit never makes a comment visible.
+     *
+     * @param earned the status that a new comment with this text would get
+     */
+    public static Change edit(String author, String text, Status earned) {
+        return (old, stamp) -> living(old)
+                .filter(held -> held.author.equals(author))
+                .map(held -> {
+                    boolean hides = held.status == Status.VISIBLE && earned != Status.VISIBLE;
+                    Status status = hides ? earned : held.status;
+                    long rank = hides
+                            ? verdict(old, stamp)
+                            : Math.max(EDITED, old.body().rank());
+                    return new Comment(
+                                    status,
+                                    author,
+                                    text,
+                                    held.mention,
+                                    stamp.time().millis())
+                            .replace(old, rank, stamp);
+                });
+    }
+
+    /** Sets the status of a comment, unless the comment is deleted. */
+    public static Change judge(Status status) {
+        return (old, stamp) -> living(old)
+                .map(held -> status == Status.DELETED
+                        ? CountingRule.tap(old, 1, status.kind(), Body.ERASED, old.since(), stamp)
+                        : new Comment(status, held.author, held.text, held.mention, held.editedMillis)
+                                .replace(old, verdict(old, stamp), stamp));
+    }
+
+    /** Deletes a comment, if this user has written it. */
+    public static Change delete(String author) {
+        return (old, stamp) -> living(old)
+                .filter(held -> held.author.equals(author))
+                .flatMap(held -> judge(Status.DELETED).apply(old, stamp));
+    }
+
+    private static Optional<Comment> living(Register register) {
+        return in(register).filter(held -> held.status != Status.DELETED);
+    }
+
+    /** The rank of a verdict is its time. So the later of two verdicts wins, whatever edits follow them. */
+    private static long verdict(Register old, Stamp stamp) {
+        return Math.min(
+                Body.FINAL - 1,
+                Math.max(stamp.time().packed(), Math.max(EDITED, old.body().rank()) + 1));
+    }
+
+    private Register replace(Register old, long rank, Stamp stamp) {
+        return CountingRule.tap(old, 1, status.kind(), body(rank), old.since(), stamp);
+    }
+
+    private Body body(long rank) {
+        Canonical.Output out = new Canonical.Output();
+        out.text(author);
+        out.text(text);
+        out.text(mention);
+        out.unsigned(editedMillis);
+        return Body.of(rank, out.toBytes());
+    }
+
+    /** Leaves out the author and the text, because this may reach a log. */
+    @Override
+    public String toString() {
+        return "a " + status.label() + " comment";
+    }
+}

@@ -53,6 +53,11 @@ public final class Body {
         return rank != UNRANKED;
     }
 
+    /** Whether the rank is {@link #FINAL}. */
+    public boolean isFinal() {
+        return rank == FINAL;
+    }
+
     /** A copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();

@@ -64,6 +64,19 @@ public record Comment(Status status, String author, String text, String mention,
         }
     }
 
+    /** @throws IllegalArgumentException if the text is too long */
+    public Comment {
+        check(text);
+    }
+
+    /** Refuses a long text on the caller's thread. In a step, the error would stop the replica. */
+    private static void check(String text) {
+        int bytes = Ids.utf8(text).length;
+        if (bytes > TEXT_BYTES_MAX) {
+            throw new IllegalArgumentException("text: " + bytes + " bytes (expected: up to " + TEXT_BYTES_MAX + ")");
+        }
+    }
+
     /** A comment that was never edited, and mentions nobody. */
     public Comment(Status status, String author, String text) {
         this(status, author, text, "", 0);
@@ -105,6 +118,7 @@ public record Comment(Status status, String author, String text, String mention,
      * @param earned the status that a new comment with this text would get
      */
     public static Change edit(String author, String text, Status earned) {
+        check(text);
         return (old, stamp) -> living(old)
                 .filter(held -> held.author.equals(author))
                 .map(held -> {

@@ -114,5 +114,6 @@ final class ColumnPurging {
         Map<ReplicaId, LogPosition> needed = new TreeMap<>();
         seen.applied().asMap().forEach((origin, end) -> needed.put(origin, new LogPosition(end.seq(), 0)));
         step.markPurged(VersionVector.of(needed), HybridTimestamp.ZERO);
+        log.sealIfFull(step);
     }
 }

@@ -133,5 +133,6 @@ final class Counting {
         }
         repairs.put(column, log.openSeq());
         log.column(subject, column.id());
+        log.sealIfFull(step);
     }
 }

@@ -81,6 +81,11 @@ final class LocalTaps {
         try {
             HybridTimestamp floor = rules.floor(step.state.horizon()).next();
             Stamp stamp = tap.dated().isPresent() ? datedStamp(tap, old, floor) : stamp(tap, old, floor, step.now);
+            boolean overtaken = tap.dated().isEmpty() && old.body().isRanked() && !wins(stamp, old);
+            if (overtaken) {
+                // The tap may still win by its rank.
+                stamp = new Stamp(leastTime(tap, old, floor, clock.limit(step.now.wallMicros())), self);
+            }
             if (tap.fence().isOver(step.now)
                     || stamp.time().compareTo(tap.fence().until()) > 0) {
                 return result(step, tap, Kind.FENCED, old, old);
@@ -89,7 +94,9 @@ final class LocalTaps {
                 return result(step, tap, Kind.SUPERSEDED, old, old);
             }
             Optional<Register> made = tap.apply(old, stamp);
-            if (made.isEmpty() || !rules.mayWrite(made.get(), old, step.state.horizon())) {
+            if (made.isEmpty()
+                    || !rules.mayWrite(made.get(), old, step.state.horizon())
+                    || (overtaken && !rules.winsLate(made.get(), old))) {
                 return result(step, tap, Kind.SUPERSEDED, old, old);
             }
             register = made.get();
@@ -134,27 +141,32 @@ final class LocalTaps {
                 HybridTimestamp.min(clock.now(time.wallMicros()), tap.fence().until());
         HybridTimestamp limit = clock.limit(time.wallMicros());
         HybridTimestamp session = HybridTimestamp.min(tap.session(), limit);
-        HybridTimestamp above = HybridTimestamp.max(
-                floor, HybridTimestamp.max(rules.lastTime(old), session).next());
         if (tap.ageMicros() <= 0) {
             HybridTimestamp arrived = tap.waitedMicros() == 0
                     ? now
                     : HybridTimestamp.min(now, limit).minusMicros(tap.waitedMicros());
-            HybridTimestamp aboveFence =
-                    HybridTimestamp.min(tap.fence().after(), limit).next();
+
             return isOvertaken(tap, arrived, old, limit)
                     ? Stamp.NEVER
-                    : new Stamp(HybridTimestamp.max(arrived, HybridTimestamp.max(above, aboveFence)), self);
+                    : new Stamp(HybridTimestamp.max(arrived, leastTime(tap, old, floor, limit)), self);
         }
         if (old.stamp().time().compareTo(limit) > 0
                 && tap.session().compareTo(old.stamp().time()) <= 0) {
-            return isAfterFutureTap(tap, time) ? new Stamp(above, self) : Stamp.NEVER;
+            return isAfterFutureTap(tap, time) ? new Stamp(leastTime(tap, old, floor, limit), self) : Stamp.NEVER;
         }
         // A hybrid clock that is ahead of the wall clock hardly advances, so the age counts from at most the limit.
         HybridTimestamp tapped = HybridTimestamp.min(now, limit).minusMicros(tap.ageMicros());
         // The session may know a newer tap that has not arrived here, see ADR 0011.
         boolean afterSession = session.equals(HybridTimestamp.ZERO) || tapped.compareTo(session) > 0;
         return afterSession ? new Stamp(HybridTimestamp.max(tapped, floor), self) : Stamp.NEVER;
+    }
+
+    /** The smallest time above the horizon, the register, the session and the fence. The last two count up to a limit. */
+    private HybridTimestamp leastTime(Input.Tap tap, Register old, HybridTimestamp floor, HybridTimestamp limit) {
+        HybridTimestamp told = HybridTimestamp.min(
+                HybridTimestamp.max(tap.session(), tap.fence().after()), limit);
+        return HybridTimestamp.max(
+                floor, HybridTimestamp.max(rules.lastTime(old), told).next());
     }
 
     /**
@@ -199,7 +211,8 @@ final class LocalTaps {
     private Stamp datedStamp(Input.Tap tap, Register old, HybridTimestamp floor) {
         Input.Dated dated = tap.dated().orElseThrow();
         boolean superseded = tap.again()
-                .map(original -> dated.body().rank() <= old.body().rank() && !rules.mayTakeAgain(original, old.stamp()))
+                .map(original ->
+                        !rules.outranks(dated.body(), old.body()) && !rules.mayTakeAgain(original, old.stamp()))
                 .orElseGet(() -> dated.isSupersededBy(old));
         if (superseded) {
             return Stamp.NEVER;

@@ -72,14 +72,19 @@ final class OwnLog {
 
     /** A replaced register has moved one of the own columns. */
     void moved(RegisterKey key, ReplicaId column, int by) {
-        column(key.subject(), column);
+        remember(key.subject(), column);
         if (column.kind() != 0 && rules.isToldByKind(by)) {
             open.kindChange(key, column.kind(), by);
         }
     }
 
-    /** One of the own columns has changed. The record carries the column. */
+    /** One of the own columns has changed without a register. The caller then calls {@link #sealIfFull}. */
     void column(Subject subject, ReplicaId column) {
+        open.reserveColumn(subject);
+        remember(subject, column);
+    }
+
+    private void remember(Subject subject, ReplicaId column) {
         moved.computeIfAbsent(subject, first -> new HashSet<>()).add(column);
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -67,11 +68,17 @@ class Rules {
 
     /**
      * Whether a local tap may write a register. A ranked register must not begin at or below the horizon: its key may
-     * have a final tombstone that is purged here, and that another replica still has.
+     * have a final tombstone that is purged here, and that another replica still has. A final register may: its stamp is
+     * above the horizon, so it wins over that tombstone everywhere.
      */
     boolean mayWrite(Register made, Register old, HybridTimestamp horizon) {
-        boolean begins = old.isNever() && made.present() && made.body().isRanked();
+        boolean begins = old.isNever() && made.body().isRanked() && !made.body().isFinal();
         return made.winsOver(old) && !(begins && made.since().compareTo(horizon) <= 0);
+    }
+
+    /** Whether a tap is written although a newer register has come while it waited. A deletion is. */
+    boolean winsLate(Register made, Register old) {
+        return made.body().isFinal() && !old.body().isFinal();
     }
 
     /** Whether a record is the next one to apply. No gap is ever skipped. */
@@ -246,6 +253,11 @@ class Rules {
     /** Whether a tap from a lost disk is taken again. A newer register supersedes it. */
     boolean mayTakeAgain(Stamp taken, Stamp held) {
         return taken.isAfter(held);
+    }
+
+    /** Whether a tap from a lost disk is taken again although a newer register is here. */
+    boolean outranks(Body taken, Body held) {
+        return taken.rank() > held.rank();
     }
 
     // Snapshots

@@ -25,6 +25,9 @@ import java.util.TreeMap;
  * <p>A chunk may hold data that is not durable yet. Like every effect, it leaves only after the sync.
  */
 final class SnapshotSource {
+    /** 22 of the largest bodies fill a chunk. Rows that are read beyond its end must be read again. */
+    private static final int READ_AT_ONCE = 64;
+
     /** Where a chunk begins. */
     private record Cursor(boolean inRegisters, Optional<Subject> subject, Optional<RegisterKey> key) {
         private static final Cursor START = new Cursor(false, Optional.empty(), Optional.empty());
@@ -143,19 +146,22 @@ final class SnapshotSource {
 
     /** Fills a chunk with registers. Returns the start of the next chunk, or empty after the last. */
     private Optional<Cursor> registers(Serving known, Cursor start, ChunkBuilder builder) {
-        List<ShardMoment.KeyedRegister> rows = known.moment.registers(start.key(), settings.chunkRows());
-        for (ShardMoment.KeyedRegister row : rows) {
-            builder.register(row.key(), row.stored().register());
-            if (builder.bytes() >= SnapshotSettings.CHUNK_BYTES) {
-                return Optional.of(new Cursor(true, Optional.empty(), Optional.of(row.key())));
+        Optional<RegisterKey> last = start.key();
+        for (int left = settings.chunkRows(); left > 0; left -= READ_AT_ONCE) {
+            int wantedRows = Math.min(left, READ_AT_ONCE);
+            List<ShardMoment.KeyedRegister> rows = known.moment.registers(last, wantedRows);
+            for (ShardMoment.KeyedRegister row : rows) {
+                builder.register(row.key(), row.stored().register());
+                last = Optional.of(row.key());
+                if (builder.bytes() >= SnapshotSettings.CHUNK_BYTES) {
+                    return Optional.of(new Cursor(true, Optional.empty(), last));
+                }
+            }
+            if (rows.size() < wantedRows) {
+                return Optional.empty();
             }
         }
-        return rows.size() < settings.chunkRows()
-                ? Optional.empty()
-                : Optional.of(new Cursor(
-                        true,
-                        Optional.empty(),
-                        Optional.of(rows.get(rows.size() - 1).key())));
+        return Optional.of(new Cursor(true, Optional.empty(), last));
     }
 
     /** Closes the snapshots whose peer has stopped asking. */

@@ -124,6 +124,12 @@ public final class RecordBuilder {
         bytes += utf8Length(key.member()) + ROW_BYTES + SUBJECT_BYTES;
     }
 
+    /** Counts the bytes of a column that comes with the seal, and that no row has moved. */
+    public void reserveColumn(Subject subject) {
+        indexOf(subject);
+        bytes += SUBJECT_BYTES;
+    }
+
     /** Whether there is nothing to seal. */
     public boolean isEmpty() {
         return subjects.isEmpty() && record.getReceiptsCount() == 0;
@@ -156,7 +162,8 @@ public final class RecordBuilder {
             record.addSubjectRelations(subject.relation() - 1);
         });
         dropZeroColumns();
-        if (record.getColumnKindsCount() + record.getKindKindsCount() + record.getBodyRanksCount() > 0) {
+        if (record.getColumnKindsCount() + record.getKindKindsCount() + record.getBodyRanksCount() > 0
+                || replicas.keySet().stream().anyMatch(column -> column.kind() != 0)) {
             record.setVersion(VERSION_WITH_KINDS);
         }
         return chained(seq, previousChain, record.build());

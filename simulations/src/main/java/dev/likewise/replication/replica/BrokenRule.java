@@ -1,5 +1,6 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -28,7 +29,7 @@ public enum BrokenRule {
     NO_CORRECTION(new Rules() {
         @Override
         int correction(Register old, Register replacement, ReplicaId replica) {
-            boolean own = replacement.stamp().replica().equals(replica);
+            boolean own = replacement.stamp().replica().equals(replica.owner());
             return own ? super.correction(old, replacement, replica) : 0;
         }
     }),
@@ -140,7 +141,7 @@ public enum BrokenRule {
     SETTLED_BY_THE_CLOCK(new Rules() {
         @Override
         Register settled(Register tombstone, ReplicaId self, HybridTimestamp clock) {
-            return new Register(new Stamp(clock, self), false, Credits.NONE);
+            return new Register(new Stamp(clock, self), false, Credits.NONE, clock, tombstone.body());
         }
     }),
     /** A tap may take the time that belongs to the settling of its tombstone. */
@@ -275,6 +276,67 @@ public enum BrokenRule {
             return true;
         }
     }),
+    /** A winning register of a peer corrects only the plain likes. */
+    KIND_NOT_CORRECTED(new Rules() {
+        @Override
+        int correction(Register old, Register replacement, ReplicaId column) {
+            boolean own = replacement.stamp().replica().equals(column.owner());
+            return own || column.kind() == 0 ? super.correction(old, replacement, column) : 0;
+        }
+    }),
+    /** A new kind is counted, and the old kind is not taken back. */
+    OLD_KIND_STAYS(new Rules() {
+        @Override
+        int correction(Register old, Register replacement, ReplicaId column) {
+            boolean left = replacement.present() && old.kind() == column.kind() && replacement.kind() != column.kind();
+            return left ? 0 : super.correction(old, replacement, column);
+        }
+    }),
+    KIND_UNTOLD(new Rules() {
+        @Override
+        boolean isToldByKind(int moved) {
+            return moved > 0;
+        }
+    }),
+    /** The later stamp wins, whatever the ranks. */
+    RANK_IGNORED(new Rules() {
+        @Override
+        boolean replaces(Register heard, Register held) {
+            return heard.stamp().isAfter(held.stamp());
+        }
+    }),
+    SETTLED_WITHOUT_RANK(new Rules() {
+        @Override
+        Register settled(Register tombstone, ReplicaId self, HybridTimestamp clock) {
+            return new Register(super.settled(tombstone, self, clock).stamp(), false, Credits.NONE);
+        }
+    }),
+    COMMENT_BELOW_HORIZON(new Rules() {
+        @Override
+        boolean mayWrite(Register made, Register old, HybridTimestamp horizon) {
+            return made.winsOver(old);
+        }
+    }),
+    LATE_DELETION_LOSES(new Rules() {
+        @Override
+        boolean winsLate(Register made, Register old) {
+            return false;
+        }
+    }),
+    /** A deletion from a lost disk loses to a newer edit. */
+    TAKEN_AGAIN_WITHOUT_RANK(new Rules() {
+        @Override
+        boolean outranks(Body taken, Body held) {
+            return false;
+        }
+    }),
+    /** Of a retired replica's columns, only that of the plain likes follows the registers. */
+    RETIRED_KIND_STANDS_STILL(new Rules() {
+        @Override
+        int derivedCorrection(Register old, Register replacement, ReplicaId column) {
+            return column.kind() == 0 ? super.derivedCorrection(old, replacement, column) : 0;
+        }
+    }),
     /** The replica does not compare its own log with what peers know of it. */
     OWN_LOG_NOT_COMPARED(new Rules() {
         @Override
@@ -290,7 +352,7 @@ public enum BrokenRule {
     RETIRED_COLUMN_TAKEN(new Rules() {
         @Override
         boolean takesColumn(ReplicaId column, ReplicaId self, boolean retired) {
-            return !column.equals(self);
+            return !column.owner().equals(self);
         }
     }),
     /** The derived column does not follow when registers are replaced. */

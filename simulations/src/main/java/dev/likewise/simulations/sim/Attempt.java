@@ -43,7 +43,12 @@ final class Attempt extends Input.Tap {
 
     /** @param done called once when the state is no longer pending */
     Attempt(Request request, ReplicaId taker, Fence fence, long forwardedMicros, Consumer<Attempt> done) {
-        super(request.tap.key(), request.tap.present(), request.tap.session(), request.tap.ageMicros());
+        super(
+                request.tap.key(),
+                request.tap.present(),
+                request.tap.session(),
+                request.tap.ageMicros(),
+                request.tap.deed().change());
         this.request = request;
         this.taker = taker;
         this.fence = fence;
@@ -135,6 +140,10 @@ final class Attempt extends Input.Tap {
     /** Whether the replica has written a register for the tap. */
     boolean isWritten() {
         return result != null && (result.kind() == TapResult.Kind.CHANGED || result.kind() == TapResult.Kind.UNCHANGED);
+    }
+
+    Deed deed() {
+        return request.tap.deed();
     }
 
     Stamp stamp() {

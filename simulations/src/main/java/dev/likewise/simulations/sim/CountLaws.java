@@ -76,11 +76,11 @@ final class CountLaws {
 
     private void requireOnDisk(SimNode node, int shard, Subject subject, ReplicaId origin, PnCounter shown) {
         PnCounter held = world.nodes.stream()
-                .filter(other -> other.id.equals(origin))
+                .filter(other -> other.id.equals(origin.owner()))
                 .map(other -> other.store().shard(shard).columns(subject).column(origin))
                 .findFirst()
                 .orElse(PnCounter.ZERO);
-        if (!held.covers(shown) || origin.equals(node.id)) {
+        if (!held.covers(shown) || origin.owner().equals(node.id)) {
             throw new LawBroken(
                     "what is shown ahead is on its origin's disk",
                     node,

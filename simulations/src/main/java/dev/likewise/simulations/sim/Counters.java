@@ -9,6 +9,9 @@ final class Counters {
     /** The counted events. */
     enum Counter {
         TAPS("taps"),
+        /** This and the next one count taps that were written. */
+        REACTIONS("reactions"),
+        COMMENT_CHANGES("changes of comments"),
         ANSWERED("answered"),
         UNKNOWN("unknown"),
         RETRIES("retries"),

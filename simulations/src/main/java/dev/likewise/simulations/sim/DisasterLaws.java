@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -65,6 +66,7 @@ final class DisasterLaws implements World.Judge {
                 world.story.tell(node.index, shard, () -> "takes " + attempt);
             }
         }
+        KindLaws.stepped(world, node, outcome);
     }
 
     @Override
@@ -120,7 +122,7 @@ final class DisasterLaws implements World.Judge {
         Map<RegisterKey, StoredRegister> after = newest();
         before.forEach((key, stored) -> {
             StoredRegister left = after.getOrDefault(key, StoredRegister.NONE);
-            boolean lost = stored.register().stamp().isAfter(left.register().stamp());
+            boolean lost = Expected.beats(stored.register(), left.register());
             if (lost && !(left.isNone() && isPurged(key, stored))) {
                 lostPairs.add(key);
             }
@@ -153,27 +155,34 @@ final class DisasterLaws implements World.Judge {
         MemoryNodeStore copy = store.copy();
         for (int shard = 0; shard < copy.shards(); shard++) {
             copy.shard(shard)
-                    .forEachRegister((key, stored) -> newest.merge(
-                            key,
-                            stored,
-                            (a, b) -> b.register().stamp().isAfter(a.register().stamp()) ? b : a));
+                    .forEachRegister((key, stored) ->
+                            newest.merge(key, stored, (a, b) -> Expected.beats(b.register(), a.register()) ? b : a));
         }
     }
 
     /**
      * A tap was recovered. It keeps its time, or gets the next free one if another tap has that time. At or below the
-     * horizon it gets a later time, and then it may win over a newer tap.
+     * horizon it gets a later time, and then it may win over a newer tap. A comment whose id is at or below
+     * the horizon is not recovered.
      */
     void recovered(SimNode node, LostTaps.Tap tap, TapResult result) {
         HybridTimestamp before = tap.stamp().time();
         HybridTimestamp time = result.register().stamp().time();
+        if (result.kind() == TapResult.Kind.SUPERSEDED && result.before().isNever() && Deed.isAlive(tap.register())) {
+            requireBelowHorizon(node, tap, result, tap.register().since());
+            return;
+        }
         if (result.kind() == TapResult.Kind.SUPERSEDED
                 || time.equals(before)
                 || time.equals(CountingRule.lastTime(result.before()).next())) {
             return;
         }
+        requireBelowHorizon(node, tap, result, before);
+    }
+
+    private void requireBelowHorizon(SimNode node, LostTaps.Tap tap, TapResult result, HybridTimestamp time) {
         int shard = world.shardOf(tap.key());
-        if (before.compareTo(node.store().shard(shard).state().horizon()) > 0) {
+        if (time.compareTo(node.store().shard(shard).state().horizon()) > 0) {
             throw new LawBroken(
                     "a recovered tap keeps its time, unless that is below the horizon",
                     node,
@@ -250,18 +259,32 @@ final class DisasterLaws implements World.Judge {
         Map<RegisterKey, Attempt> last =
                 Workload.winners(workload.attempts().stream().filter(safe));
         last.keySet().removeAll(exempt);
+        KindLaws.requireDeleted(
+                world,
+                node,
+                workload.attempts().stream().filter(safe).filter(attempt -> !exempt.contains(attempt.key())));
         last.forEach((key, winner) -> {
             ShardReader store = node.store().shard(world.shardOf(key));
-            boolean present = store.registers(List.of(key)).get(0).register().present();
-            boolean explained = present == winner.present()
+            Register held = store.registers(List.of(key)).get(0).register();
+            boolean explained = saysTheSame(held, winner)
                     || workload.attempts().stream()
                             .anyMatch(other -> other.key().equals(key)
                                     && other.isWritten()
-                                    && other.present() == present
-                                    && other.stamp().isAfter(winner.stamp()));
+                                    && saysTheSame(held, other)
+                                    && Expected.beats(
+                                            other.result().register(),
+                                            winner.result().register()));
             if (!explained) {
-                throw new LawBroken(law, key + " is " + (present ? "liked" : "not liked") + ", last tap: " + winner);
+                throw new LawBroken(law, key + " is " + Story.register(held) + ", last tap: " + winner);
             }
         });
+    }
+
+    /** Leaves out stamp and credits, because a recovery changes them. */
+    private static boolean saysTheSame(Register held, Attempt attempt) {
+        Register written = attempt.result().register();
+        return held.present() == written.present()
+                && held.kind() == written.kind()
+                && (!held.present() || held.body().equals(written.body()));
     }
 }

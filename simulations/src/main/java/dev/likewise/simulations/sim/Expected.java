@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
@@ -50,6 +51,12 @@ final class Expected {
         this.history = history;
         this.shard = shard;
         this.self = self;
+    }
+
+    /** The order of registers, said a second time and apart from the code under test. */
+    static boolean beats(Register one, Register other) {
+        int byRank = Long.compare(one.body().rank(), other.body().rank());
+        return byRank > 0 || (byRank == 0 && one.stamp().isAfter(other.stamp()));
     }
 
     /** The shard's state before the commit under test. */
@@ -143,7 +150,7 @@ final class Expected {
 
     /**
      * Registers and columns, computed from records without the code under test. A register is the tap with the highest
-     * stamp; a column is what its origin wrote last. Tombstones stay for ever.
+     * rank and stamp; a column is what its origin wrote last. Tombstones stay for ever.
      */
     static final class Rows {
         private final Map<Subject, NavigableMap<String, StoredRegister>> registers = new HashMap<>();
@@ -170,9 +177,7 @@ final class Expected {
             long seq = entry.record().seq();
             applied.put(origin, seq);
             for (DecodedRecord.Tap tap : entry.decoded().taps()) {
-                if (tap.register()
-                        .stamp()
-                        .isAfter(register(tap.key()).register().stamp())) {
+                if (beats(tap.register(), register(tap.key()).register())) {
                     registers
                             .computeIfAbsent(tap.key().subject(), first -> new TreeMap<>())
                             .put(tap.key().member(), StoredRegister.of(tap.register(), seq));

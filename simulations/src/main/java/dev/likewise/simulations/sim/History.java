@@ -16,10 +16,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The log of each origin in each shard, as the origin's own disk holds it. The laws judge by it. */
 final class History {
+    private static final Set<FeedEvent.Type> LIKE_EVENTS =
+            Set.of(FeedEvent.Type.LIKE_CREATED, FeedEvent.Type.LIKE_REMOVED, FeedEvent.Type.COUNT_CORRECTED);
+
     /** A record and its content. */
     record Entry(StoredRecord record, DecodedRecord decoded) {}
 
@@ -56,6 +60,7 @@ final class History {
         private final List<FeedEvent> events = new ArrayList<>();
         private final Map<Subject, Long> sums = new HashMap<>();
         private final NavigableMap<RegisterKey, Integer> sumsByKey = new TreeMap<>();
+        private final Map<Subject, Map<Integer, Long>> kindSums = new HashMap<>();
         private HybridTimestamp promised = HybridTimestamp.ZERO;
 
         private Log(int shard, ReplicaId origin) {
@@ -97,8 +102,14 @@ final class History {
             entries.add(entry);
             for (FeedEvent event : FeedEvent.allOf(shard, entry.record(), entry.decoded())) {
                 events.add(event);
-                sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
-                sumsByKey.merge(event.key(), event.delta(), Integer::sum);
+                if (LIKE_EVENTS.contains(event.type())) {
+                    sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
+                    sumsByKey.merge(event.key(), event.delta(), Integer::sum);
+                }
+            }
+            for (DecodedRecord.KindChange change : entry.decoded().kindChanges()) {
+                kindSums.computeIfAbsent(change.key().subject(), first -> new HashMap<>())
+                        .merge(change.kind(), (long) change.delta(), Long::sum);
             }
         }
 
@@ -110,6 +121,11 @@ final class History {
         /** The sum of all deltas of a subject. */
         long sumOf(Subject subject) {
             return sums.getOrDefault(subject, 0L);
+        }
+
+        /** The sum of all changes of one kind of a subject. */
+        long sumOf(Subject subject, int kind) {
+            return kindSums.getOrDefault(subject, Map.of()).getOrDefault(kind, 0L);
         }
 
         /** The sum of all deltas of each key. */
@@ -154,6 +170,7 @@ final class History {
             events.clear();
             sums.clear();
             sumsByKey.clear();
+            kindSums.clear();
             kept.forEach(this::append);
         }
     }

@@ -22,6 +22,7 @@ import java.util.function.BiConsumer;
  *   <li>what a step may write: {@link CommitLaws}, {@link RowLaws}, {@link PurgeLaws};
  *   <li>what may leave a node, and when: {@link MessageLaws}, {@link CountLaws};
  *   <li>what happens to a tap: {@link TapLaws};
+ * <li>what reactions and comments add: {@link KindLaws};
  *   <li>what holds when all work is done: {@link RestLaws}.
  * </ul>
  */
@@ -60,6 +61,7 @@ final class Laws implements World.Judge {
             }
         });
         taps.stepped(node, shard, now, outcome);
+        KindLaws.stepped(world, node, outcome);
         messages.stepped(node, shard, inputs, outcome);
     }
 

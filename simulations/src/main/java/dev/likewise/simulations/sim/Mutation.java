@@ -75,6 +75,13 @@ enum Mutation {
     DIGEST_OF_ANY_VECTOR(BrokenRule.DIGEST_OF_ANY_VECTOR),
     LANE_STORED(BrokenRule.LANE_STORED),
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED),
+    KIND_NOT_CORRECTED(BrokenRule.KIND_NOT_CORRECTED),
+    OLD_KIND_STAYS(BrokenRule.OLD_KIND_STAYS),
+    KIND_UNTOLD(BrokenRule.KIND_UNTOLD),
+    RANK_IGNORED(BrokenRule.RANK_IGNORED),
+    SETTLED_WITHOUT_RANK(BrokenRule.SETTLED_WITHOUT_RANK, "retry-of-a-purged-comment"),
+    COMMENT_BELOW_HORIZON(BrokenRule.COMMENT_BELOW_HORIZON, "retry-of-a-purged-comment"),
+    LATE_DELETION_LOSES(BrokenRule.LATE_DELETION_LOSES, "deletion-that-comes-late"),
     /** The column of another replica is merged into the own column as well. */
     OWN_COLUMN_OVERWRITTEN(null) {
         @Override
@@ -287,6 +294,8 @@ enum Mutation {
     RETIRED_COLUMN_TAKEN(BrokenRule.RETIRED_COLUMN_TAKEN, Course.DISASTERS),
     RETIRED_COLUMN_STANDS_STILL(BrokenRule.RETIRED_COLUMN_STANDS_STILL, Course.DISASTERS),
     RETIRED_COLUMN_NOT_DERIVED(BrokenRule.RETIRED_COLUMN_NOT_DERIVED, Course.DISASTERS),
+    RETIRED_KIND_STANDS_STILL(BrokenRule.RETIRED_KIND_STANDS_STILL, Course.DISASTERS),
+    TAKEN_AGAIN_WITHOUT_RANK(BrokenRule.TAKEN_AGAIN_WITHOUT_RANK, "deletion-on-a-retired-disk"),
     FORKS_NOT_SEEN(BrokenRule.FORKS_NOT_SEEN, "branches-of-a-log-whose-writers-are-gone"),
     SHARED_WITH_ONE(BrokenRule.SHARED_WITH_ONE, "branch-that-only-a-lost-disk-had-too"),
     BRANCH_LEFT_BEHIND(BrokenRule.BRANCH_LEFT_BEHIND, "branch-behind-a-snapshot"),

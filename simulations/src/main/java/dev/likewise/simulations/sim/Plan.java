@@ -48,7 +48,7 @@ record Plan(
         Driver driver = Driver.draw(random);
         int founders = random.pick(2, 2, 3, 3, 4, 5);
         int joiners = random.pick(0, 0, 1, 1, 2);
-        return new Plan(
+        Plan plan = new Plan(
                 founders,
                 joiners,
                 new ShardPlacement(shards, random.between(1, shards)),
@@ -60,6 +60,7 @@ record Plan(
                 Faults.draw(random),
                 safety,
                 Regions.draw(random, founders + joiners));
+        return random.coin() ? plan : plan.with(plan.work().with(Talk.draw(random)), safety);
     }
 
     /** A small cluster for a scenario, in which nothing fails but what the scenario breaks. */
@@ -354,8 +355,9 @@ record Plan(
             int lostAnswerPercent,
             int retryPercent,
             int burst,
-            int window) {
-        static final Work NONE = new Work(0, 1, 1, 50, 0, 100, 100, 0, 0, 1, 0);
+            int window,
+            Talk talk) {
+        static final Work NONE = new Work(0, 1, 1, 50, 0, 100, 100, 0, 0, 1, 0, Talk.NONE);
 
         static Work draw(Seeded random, long safetyMillis) {
             return new Work(
@@ -369,10 +371,19 @@ record Plan(
                     random.pick(0, 0, 10, 30),
                     random.pick(0, 50, 100),
                     random.pick(1, 3, 10),
-                    random.pick(0, 4, 15, 30));
+                    random.pick(0, 4, 15, 30),
+                    Talk.NONE);
         }
 
         Work withTaps(int others) {
+            return with(others, talk);
+        }
+
+        Work with(Talk other) {
+            return with(taps, other);
+        }
+
+        private Work with(int others, Talk otherTalk) {
             return new Work(
                     others,
                     users,
@@ -384,12 +395,28 @@ record Plan(
                     lostAnswerPercent,
                     retryPercent,
                     burst,
-                    window);
+                    window,
+                    otherTalk);
         }
 
         /** Users who get every answer, and tap one after the other. */
         Work plain() {
-            return new Work(taps, users, posts, likePercent, 0, 100, homePercent, 0, 0, 1, window);
+            return new Work(taps, users, posts, likePercent, 0, 100, homePercent, 0, 0, 1, window, talk);
+        }
+    }
+
+    /**
+     * Reactions and comments. They take the place of plain taps, so the schedule's cost stays.
+     *
+     * @param reactionPercent likes that name a reaction
+     * @param commentPercent taps that add or change a comment
+     * @param removePercent changes of a comment that make a tombstone of it
+     */
+    record Talk(int reactionPercent, int commentPercent, int removePercent) {
+        static final Talk NONE = new Talk(0, 0, 0);
+
+        static Talk draw(Seeded random) {
+            return new Talk(random.pick(30, 70, 100), random.pick(0, 30, 60, 90), random.pick(0, 10, 30));
         }
     }
 

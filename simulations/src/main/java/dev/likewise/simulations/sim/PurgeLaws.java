@@ -4,8 +4,10 @@ import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -142,16 +144,22 @@ final class PurgeLaws {
                 boolean applied = attempt.seq() <= commit.state().applied().seq(log.origin());
                 if (applied
                         && attempt.key().equals(tap.key())
-                        && attempt.stamp().isAfter(before.register().stamp())) {
+                        && Expected.beats(attempt.result().register(), before.register())) {
                     before = StoredRegister.of(attempt.result().register(), attempt.seq());
                 }
             }
         }
         Stamp stamp = before.register().stamp();
-        Register expected = new Register(new Stamp(stamp.time().next(), node.id), false, Credits.NONE);
+        HybridTimestamp next = stamp.time().next();
+        Register expected = new Register(
+                new Stamp(next, node.id),
+                false,
+                Credits.NONE,
+                next,
+                before.register().body());
         if (!before.register().isUnsettled() || !tap.register().equals(expected) || tap.changed()) {
             throw new LawBroken(
-                    "settling writes a tombstone with credits again: without them, and at the next time",
+                    "settling writes a tombstone with credits again: without them, with its rank, and at the next time",
                     node,
                     shard,
                     Story.register(before) + " became " + Story.register(tap.register()));
@@ -180,12 +188,18 @@ final class PurgeLaws {
     private void purged(SimNode node, Commit commit, PurgedColumn column) {
         world.counters.increment(Counter.COLUMNS_PURGED);
         laws.messages.expectQuiet(false);
-        History.Log log = laws.history.log(column.shard(), column.replica());
+        ReplicaId owner = column.replica().owner();
+        History.Log log = laws.history.log(column.shard(), owner);
         long seq = 1;
-        while (!column.last().equals(log.entry(seq).decoded().columns().get(column.subject()))) {
+        while (!column.last()
+                .equals(log.entry(seq)
+                        .decoded()
+                        .columns()
+                        .getOrDefault(column.subject(), PnVector.EMPTY)
+                        .column(column.replica()))) {
             seq++;
         }
-        if (column.last().net() != 0 || commit.state().purged().seq(column.replica()) < seq) {
+        if (column.last().net() != 0 || commit.state().purged().seq(owner) < seq) {
             throw new LawBroken(
                     "only a column with a net of 0 is purged, within the purged vector",
                     node,
@@ -193,11 +207,7 @@ final class PurgeLaws {
                     column.toString());
         }
         requireEverywhere(
-                "a column is purged only when every member has its last value",
-                node,
-                column.shard(),
-                column.replica(),
-                seq);
+                "a column is purged only when every member has its last value", node, column.shard(), owner, seq);
         purgedColumns.add(column);
     }
 
@@ -209,9 +219,18 @@ final class PurgeLaws {
     /** A node writes a register: it must not be older than a tombstone that any node has purged. */
     void accepted(SimNode node, int shard, RegisterWrite write) {
         NavigableMap<Stamp, TreeSet<Integer>> tombstones = purged.get(shard).get(write.key());
-        if (tombstones != null
-                && !tombstones.isEmpty()
-                && tombstones.lastKey().isAfter(write.after().register().stamp())) {
+        if (tombstones == null || tombstones.isEmpty()) {
+            return;
+        }
+        if (Relation.holdsComments(write.key().subject().relation())
+                && Deed.isAlive(write.after().register())) {
+            throw new LawBroken(
+                    "a purged comment never comes back",
+                    node,
+                    shard,
+                    Story.key(write.key()) + " " + Story.register(write.after()));
+        }
+        if (tombstones.lastKey().isAfter(write.after().register().stamp())) {
             throw new LawBroken(
                     "a register older than a purged tombstone never comes back",
                     node,

@@ -19,7 +19,7 @@ final class RegionScenarios {
     private static final Plan PAIR = Plan.calm(3).with(Plan.Regions.of(2));
 
     /** Users who tap in bursts and stay in their regions. */
-    private static final Plan.Work CROWD = new Plan.Work(300, 8, 2, 55, 0, 0, 100, 0, 0, 10, 0);
+    private static final Plan.Work CROWD = new Plan.Work(300, 8, 2, 55, 0, 0, 100, 0, 0, 10, 0, Plan.Talk.NONE);
 
     static final List<Scenario> ALL = List.of(
             new Scenario(

@@ -21,7 +21,8 @@ final class Request {
             boolean present,
             HybridTimestamp session,
             long ageMicros,
-            Optional<ReceiptKey> receiptKey) {}
+            Optional<ReceiptKey> receiptKey,
+            Deed deed) {}
 
     /** The place in {@link World#requests}. */
     final int number;
@@ -62,6 +63,7 @@ final class Request {
     @Override
     public String toString() {
         return "request " + number + ": " + (tap.present() ? "like " : "unlike ") + Story.key(tap.key())
+                + (tap.deed().equals(Deed.PLAIN) ? "" : ", " + tap.deed())
                 + (tap.ageMicros() > 0 ? ", " + tap.ageMicros() / 1_000 + " ms late" : "")
                 + (tap.session().packed() > 0 ? ", session " + Story.time(tap.session()) : "")
                 + tap.receiptKey().map(key -> ", key " + key.low()).orElse("");

@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ShardView;
@@ -80,6 +81,10 @@ final class RestLaws {
             requireFeeds(shard);
         }
         requireCounts(world.nodes);
+        KindLaws.requireDeleted(
+                world,
+                world.node(0),
+                workload.attempts().stream().filter(attempt -> attempt.state() == Attempt.State.ANSWERED));
         requireWinners();
         requireWishes();
     }
@@ -165,6 +170,9 @@ final class RestLaws {
                             subject + ": count " + counts.get(subject) + ", members " + present);
                 }
             });
+            for (int shard = 0; shard < node.store().shards(); shard++) {
+                KindLaws.requireCounts(node, shard);
+            }
         }
     }
 
@@ -176,6 +184,7 @@ final class RestLaws {
                 .forEach(log -> log.sumsByKey().forEach((key, delta) -> deltas.merge(key, delta, Integer::sum)));
         NavigableMap<RegisterKey, Register> registers = registers(world.node(0), shard);
         registers.keySet().forEach(key -> deltas.putIfAbsent(key, 0));
+        deltas.keySet().removeIf(key -> Relation.holdsComments(key.subject().relation()));
         deltas.forEach((key, delta) -> {
             Register register = registers.getOrDefault(key, Register.NEVER);
             if (delta != (register.present() ? 1 : 0)) {
@@ -188,7 +197,7 @@ final class RestLaws {
         });
     }
 
-    /** Of each pair the tap with the highest stamp wins. Answered taps count, and all other taps in a log. */
+    /** Of each pair the tap with the highest rank and stamp wins. Answered taps count, and all other taps in a log. */
     private void requireWinners() {
         Set<Attempt> inLogs = new HashSet<>();
         for (int shard = 0; shard < world.shards(); shard++) {
@@ -216,12 +225,14 @@ final class RestLaws {
         }
         workload.lastWishes().forEach((key, wish) -> {
             Register held = held(key);
-            if (held.present() != wish) {
+            if (held.present() != wish.present()
+                    || (wish.deed().verb() == Deed.Verb.REACT
+                            && held.kind() != wish.deed().kind())) {
                 throw new LawBroken(
                         "the last tap of a user with a session wins",
                         ALL,
                         world.shardOf(key),
-                        key + " is " + Story.register(held) + ", last tap: " + (wish ? "like" : "unlike"));
+                        key + " is " + Story.register(held) + ", last tap: " + wish);
             }
         });
     }

@@ -10,6 +10,7 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRegister;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,7 @@ final class RowLaws {
                                         .seq(after.register().stamp().replica()))));
         if (!fromRecord && !fromChunk) {
             throw new LawBroken(
-                    "a register is the applied tap with the highest stamp, at the place of its record",
+                    "a register is the applied tap with the highest rank and stamp, at the place of its record",
                     node,
                     shard,
                     write.key() + ": wrote " + Story.register(after) + ", " + expected(top, ahead, held));
@@ -101,7 +102,7 @@ final class RowLaws {
             SimNode node, int shard, Subject subject, ReplicaId replica, PnCounter column, Expected held) {
         PnCounter expected = held.stands().column(subject, replica);
         boolean fromChunk = held.isMerging()
-                && !replica.equals(node.id)
+                && !replica.owner().equals(node.id)
                 && column.equals(held.ahead().column(subject, replica));
         if (!column.equals(expected) && !fromChunk && !isPurged(shard, subject, replica, column, expected)) {
             throw new LawBroken(
@@ -112,20 +113,26 @@ final class RowLaws {
         }
     }
 
-    /** The own column is always the sum of the own credits. */
+    /** The own column of each kind is always the sum of the own credits of that kind. */
     static void audit(SimNode node, int shard, Subject subject) {
         ShardReader store = node.store().shard(shard);
-        long net = store.columns(subject).column(node.id).net();
-        long[] credits = {0};
+        long[] nets = new long[Register.KINDS];
+        long[] credits = new long[Register.KINDS];
+        store.columns(subject)
+                .forEach((id, column) -> nets[id.kind()] += id.owner().equals(node.id) ? column.net() : 0);
         store.forEachRegisterOf(
                 subject,
-                (key, stored) -> credits[0] += stored.register().credits().of(node.id));
-        if (net != credits[0]) {
+                (key, stored) -> stored.register()
+                        .credits()
+                        .forEach(
+                                (id, amount) -> credits[id.kind()] += id.owner().equals(node.id) ? amount : 0));
+        int kind = Arrays.mismatch(nets, credits);
+        if (kind >= 0) {
             throw new LawBroken(
                     "audit: the own column is the sum of the own credits",
                     node,
                     shard,
-                    subject + ": column " + net + ", credits " + credits[0]);
+                    subject + ", kind " + kind + ": column " + nets[kind] + ", credits " + credits[kind]);
         }
     }
 

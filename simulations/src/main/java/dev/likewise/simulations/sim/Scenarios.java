@@ -145,7 +145,13 @@ final class Scenarios {
 
     /** All scenarios, in the order of the command line's list. */
     static final List<Scenario> ALL = Stream.of(
-                    SNAPSHOTS, BRIDGEHEADS, crashes().toList(), PURGES, FORKS, RegionScenarios.ALL)
+                    SNAPSHOTS,
+                    BRIDGEHEADS,
+                    crashes().toList(),
+                    PURGES,
+                    FORKS,
+                    RegionScenarios.ALL,
+                    CommentScenarios.ALL)
             .flatMap(List::stream)
             .toList();
 
@@ -661,7 +667,7 @@ final class Scenarios {
     }
 
     /** Tombstones are purged after 200 ms; logs stay. */
-    private static Plan purged(int nodes) {
+    static Plan purged(int nodes) {
         return with(Plan.calm(nodes), RetentionSettings.STANDARD, PURGED, ROW_BY_ROW);
     }
 

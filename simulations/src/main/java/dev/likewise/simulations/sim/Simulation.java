@@ -1,6 +1,7 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -76,6 +77,9 @@ class Simulation {
             world.time.afterMillis(random.between(0, world.plan.safetyMillis()), () -> {
                 if (node.process() != null) {
                     node.process().purgeColumns(post);
+                    if (world.plan.work().talk().commentPercent() > 0) {
+                        node.process().purgeColumns(new Subject(Relation.COMMENT, post.id()));
+                    }
                 }
             });
         }

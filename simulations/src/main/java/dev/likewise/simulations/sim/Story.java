@@ -102,10 +102,12 @@ final class Story {
         register.credits()
                 .forEach((replica, amount) -> credits.append(credits.isEmpty() ? "" : " ")
                         .append(name(replica))
+                        .append(replica.kind() == 0 ? "" : "#" + replica.kind())
                         .append(':')
                         .append(amount));
         return (register.present() ? "liked" : "unliked") + "@"
-                + time(register.stamp().time()) + name(register.stamp().replica()) + "{" + credits + "}";
+                + time(register.stamp().time()) + name(register.stamp().replica()) + "{" + credits + "}"
+                + (register.body().isNone() ? "" : " " + register.body());
     }
 
     static String stage(List<StageWrite> writes) {

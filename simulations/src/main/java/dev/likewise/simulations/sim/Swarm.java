@@ -213,6 +213,7 @@ public final class Swarm {
         all.add(now -> now.with(now.work().withTaps(now.work().taps() / 2), now.safetyMillis()));
         all.add(now -> now.with(now.work().withTaps(Math.max(0, now.work().taps() - 1)), now.safetyMillis()));
         all.add(now -> now.with(now.work().plain(), now.safetyMillis()));
+        all.add(now -> now.with(now.work().with(Plan.Talk.NONE), now.safetyMillis()));
         all.add(now -> now.with(now.faults().withoutPoints()));
         for (Faults.Kind kind : Faults.Kind.values()) {
             all.add(now -> now.with(now.faults().without(kind)));

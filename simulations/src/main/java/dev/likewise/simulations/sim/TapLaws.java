@@ -7,7 +7,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.replication.replica.Now;
 import dev.likewise.replication.replica.Outcome;
-import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
@@ -23,8 +22,8 @@ final class TapLaws {
     private final History history;
     private final PurgeLaws purges;
 
-    /** By node and key, the highest stamp that was answered. */
-    private final List<Map<RegisterKey, Stamp>> answered = new ArrayList<>();
+    /** By node and key, the highest register that was answered. */
+    private final List<Map<RegisterKey, Register>> answered = new ArrayList<>();
 
     TapLaws(World world, History history, PurgeLaws purges) {
         this.world = world;
@@ -44,7 +43,16 @@ final class TapLaws {
                 stamped(node, shard, now, attempt);
             } else {
                 require(
-                        attempt.isLate() || attempt.isRefused() || !attempt.writes(),
+                        attempt.isLate()
+                                || attempt.isRefused()
+                                || !attempt.writes()
+                                || !attempt.deed()
+                                        .isDue(
+                                                reply.result().before(),
+                                                node.store()
+                                                        .shard(shard)
+                                                        .state()
+                                                        .horizon()),
                         "only a late tap is superseded",
                         node,
                         shard,
@@ -58,8 +66,8 @@ final class TapLaws {
         Stamp stamp = register.stamp();
         require(register.present() == attempt.present(), "a tap is what was asked", node, shard, attempt);
         require(stamp.replica().equals(node.id), "a stamp names the replica that took the tap", node, shard, attempt);
-        Stamp last = answered.get(node.index).getOrDefault(attempt.key(), Stamp.NEVER);
-        require(stamp.isAfter(last), "the stamps of local taps rise per key", node, shard, attempt);
+        Register last = answered.get(node.index).getOrDefault(attempt.key(), Register.NEVER);
+        require(Expected.beats(register, last), "the stamps of local taps rise per key and rank", node, shard, attempt);
         HybridTimestamp limit = new HybridClock(world.plan.replicas().maxClockDriftMicros(), HybridTimestamp.ZERO)
                 .limit(now.wallMicros());
         HybridTimestamp session = HybridTimestamp.min(attempt.session(), limit);
@@ -96,7 +104,7 @@ final class TapLaws {
             SimNode node, int shard, History.Log log, long seq, DecodedRecord.Tap tap, Attempt attempt) {
         boolean same = tap.key().equals(attempt.key())
                 && tap.register().equals(attempt.result().register())
-                && tap.changed() == (attempt.result().kind() == TapResult.Kind.CHANGED);
+                && tap.changed() == (attempt.result().before().present() != attempt.present());
         require(same, "a record holds the taps as they were answered", node, shard, attempt);
         attempt.committed(seq);
         log.tap(attempt);
@@ -113,27 +121,23 @@ final class TapLaws {
             Attempt attempt = (Attempt) reply.tap();
             if (attempt.isWritten()) {
                 answered.get(node.index)
-                        .merge(attempt.key(), attempt.result().register().stamp(), (a, b) -> b.isAfter(a) ? b : a);
+                        .merge(attempt.key(), attempt.result().register(), (a, b) -> Expected.beats(b, a) ? b : a);
             }
         }
     }
 
     /** After a crash the store still holds each answered tap, or a newer one. */
     void reloaded(SimNode node) {
-        answered.get(node.index).forEach((key, stamp) -> {
+        answered.get(node.index).forEach((key, last) -> {
             int shard = world.shardOf(key);
-            Stamp held = world.laws
-                    .expected(node, shard)
-                    .stands()
-                    .register(key)
-                    .register()
-                    .stamp();
-            if (stamp.isAfter(held)) {
+            Register held =
+                    world.laws.expected(node, shard).stands().register(key).register();
+            if (Expected.beats(last, held)) {
                 throw new LawBroken(
                         "an acknowledged tap survives",
                         node,
                         shard,
-                        key + ": answered " + stamp + ", now holds " + held);
+                        key + ": answered " + Story.register(last) + ", now holds " + Story.register(held));
             }
         });
     }

@@ -1,10 +1,15 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.TapOutcome;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,19 +24,39 @@ final class Workload {
     private static final int RETRY_IN_REGION_PERCENT = 75;
     private static final int PATIENCE_MAX_MILLIS = 2_000;
 
+    private static final int NEW_COMMENT_PERCENT = 20;
+    private static final int REPLY_PERCENT = 30;
+    private static final int LONG_TEXT_PERCENT = 3;
+
+    /** Users change only the newest comments, so that their changes collide. */
+    private static final int COMMENTS_IN_USE = 3;
+
+    private static final List<Deed.Verb> CHANGES = List.of(
+            Deed.Verb.ADD,
+            Deed.Verb.ADD,
+            Deed.Verb.EDIT,
+            Deed.Verb.EDIT,
+            Deed.Verb.EDIT,
+            Deed.Verb.JUDGE,
+            Deed.Verb.JUDGE,
+            Deed.Verb.DELETE);
+
+    /** A comment or a reply, and the time in its id. */
+    private record Remark(RegisterKey key, HybridTimestamp made) {}
+
     /** What a user knows about one key. */
     private static final class Client {
         private HybridTimestamp session = HybridTimestamp.ZERO;
         private int open;
         private boolean clean = true;
-        private boolean last;
-        private boolean any;
+        private Request.Tap last;
     }
 
     private final World world;
     private final Plan.Work plan;
     private final Seeded random;
     private final NavigableMap<RegisterKey, Client> clients = new TreeMap<>();
+    private final List<Remark> remarks = new ArrayList<>();
     private boolean over;
     private int planned;
     private int tapped;
@@ -65,21 +90,65 @@ final class Workload {
         RegisterKey key = RegisterKey.like("p" + post, "u" + user);
         int node = random.chance(plan.homePercent()) ? user % world.plan.nodes() : random.below(world.plan.nodes());
         long age = random.chance(plan.latePercent()) ? random.between(1, 2_000_000) : 0;
-        tap(key, random.chance(plan.likePercent()), balanced(node), age, random.chance(plan.sessionPercent()));
+        if (happens(plan.talk().commentPercent())) {
+            comment(key.subject().id(), balanced(node), age);
+            return;
+        }
+        boolean present = random.chance(plan.likePercent());
+        Deed deed = present && happens(plan.talk().reactionPercent())
+                ? Deed.reaction(random.pick(0, 1, 2, Register.KINDS - 1))
+                : Deed.PLAIN;
+        tap(key, present, deed, balanced(node), age, random.chance(plan.sessionPercent()));
+    }
+
+    /** Draws no number for 0, so that a schedule without reactions and comments does not depend on them. */
+    private boolean happens(int percent) {
+        return percent > 0 && random.chance(percent);
+    }
+
+    /** Adds a comment or a reply, or changes one. To add an old one again is a retry, often in another region. */
+    private void comment(String post, int node, long ageMicros) {
+        Deed.Verb verb = random.chance(plan.talk().removePercent()) ? Deed.Verb.REMOVE : random.pick(CHANGES);
+        Remark remark = remarks.isEmpty()
+                ? null
+                : remarks.get(Math.max(0, remarks.size() - random.between(1, COMMENTS_IN_USE)));
+        if (remark == null || random.chance(NEW_COMMENT_PERCENT)) {
+            Subject under = remark != null && random.chance(REPLY_PERCENT)
+                    ? new Subject(Relation.REPLY, remark.key().member())
+                    : new Subject(Relation.COMMENT, post);
+            HybridTimestamp made =
+                    HybridTimestamp.ofMicros(world.node(node).clock.wallMicros());
+            remark = new Remark(new RegisterKey(under, "c" + remarks.size()), made);
+            remarks.add(remark);
+            verb = Deed.Verb.ADD;
+        }
+        int status =
+                random.coin() ? Status.VISIBLE.kind() : random.between(Status.VISIBLE.kind(), Status.RESTRICTED.kind());
+        String text = "text " + world.requests.size() + (random.chance(LONG_TEXT_PERCENT) ? "!".repeat(1_000) : "");
+        tap(
+                remark.key(),
+                verb != Deed.Verb.REMOVE,
+                new Deed(verb, status, text, remark.made()),
+                node,
+                ageMicros,
+                random.chance(plan.sessionPercent()));
     }
 
     /** One tap of a user, with retries. Returns the first request. */
     Request tap(RegisterKey key, boolean present, int node, long ageMicros, boolean withSession) {
+        return tap(key, present, Deed.PLAIN, node, ageMicros, withSession);
+    }
+
+    Request tap(RegisterKey key, boolean present, Deed deed, int node, long ageMicros, boolean withSession) {
         world.counters.increment(Counter.TAPS);
         Client client = clients.computeIfAbsent(key, first -> new Client());
-        client.clean &= client.open == 0 && ageMicros == 0 && (withSession || !client.any);
-        client.last = present;
-        client.any = true;
+        client.clean &= client.open == 0 && ageMicros == 0 && (withSession || client.last == null);
         Optional<ReceiptKey> receiptKey = random.chance(world.plan.regions().keyedPercent())
                 ? Optional.of(new ReceiptKey(0, world.requests.size()))
                 : Optional.empty();
         HybridTimestamp session = withSession ? client.session : HybridTimestamp.ZERO;
-        return submit(new Request.Tap(key, present, session, ageMicros, receiptKey), node, RETRIES_MAX);
+        client.last = new Request.Tap(key, present, session, ageMicros, receiptKey, deed);
+        return submit(client.last, node, RETRIES_MAX);
     }
 
     /** Sends a tap once more, as a client does that has missed the answer. */
@@ -170,23 +239,26 @@ final class Workload {
                 && attempts().stream().noneMatch(attempt -> attempt.state() == Attempt.State.PENDING);
     }
 
-    /** Of each key, the written tap with the highest stamp. */
+    /** Of each key, the written tap with the highest rank, and then the highest stamp. */
     static Map<RegisterKey, Attempt> winners(Stream<Attempt> attempts) {
         Map<RegisterKey, Attempt> winners = new TreeMap<>();
         attempts.filter(Attempt::isWritten)
                 .forEach(attempt -> winners.merge(
-                        attempt.key(), attempt, (a, b) -> b.stamp().isAfter(a.stamp()) ? b : a));
+                        attempt.key(),
+                        attempt,
+                        (a, b) ->
+                                Expected.beats(b.result().register(), a.result().register()) ? b : a));
         return winners;
     }
 
     /**
      * The last tap of each key whose user waited for every answer and carried the session along. For such a user the
-     * last tap must win, whichever node took it.
+     * last tap must win, whichever node took it. Comments are left out, because their ranks decide.
      */
-    Map<RegisterKey, Boolean> lastWishes() {
-        Map<RegisterKey, Boolean> wishes = new TreeMap<>();
+    Map<RegisterKey, Request.Tap> lastWishes() {
+        Map<RegisterKey, Request.Tap> wishes = new TreeMap<>();
         clients.forEach((key, client) -> {
-            if (client.clean && client.any && client.open == 0) {
+            if (client.clean && client.open == 0 && !client.last.deed().isOfComment()) {
                 wishes.put(key, client.last);
             }
         });

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CountingCasesTest {
     @Test
     void acknowledgedTapsAreCountedWithoutAnyFault() {
-        Plan.Work taps = new Plan.Work(400, 5, 3, 55, 10, 100, 50, 0, 0, 5, 0);
+        Plan.Work taps = new Plan.Work(400, 5, 3, 55, 10, 100, 50, 0, 0, 5, 0, Plan.Talk.NONE);
         Plan plan = Plan.calm(5).with(new ShardPlacement(3, 2)).with(taps, 4_000);
         Simulation simulation = new Simulation(plan, Mutation.NONE, new Seeded(1), false);
         simulation.run();
@@ -57,7 +57,7 @@ class CountingCasesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void lostAnswersAndRetriesElsewhereCountEachUserOnce(long seed) {
-        Plan.Work nothingArrives = new Plan.Work(0, 1, 1, 100, 0, 100, 0, 70, 100, 1, 0);
+        Plan.Work nothingArrives = new Plan.Work(0, 1, 1, 100, 0, 100, 0, 70, 100, 1, 0, Plan.Talk.NONE);
         Cluster cluster = new Cluster(Plan.calm(3).with(nothingArrives, 0), seed);
         for (int user = 0; user < 20; user++) {
             cluster.like(user % 3, "u" + user);

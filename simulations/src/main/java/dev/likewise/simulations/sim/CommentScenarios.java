@@ -1,0 +1,143 @@
+package dev.likewise.simulations.sim;
+
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.simulations.sim.Counters.Counter;
+import dev.likewise.simulations.sim.Deed.Verb;
+import java.util.List;
+import java.util.Optional;
+
+/** The scenarios about comments and reactions. */
+final class CommentScenarios {
+    private static final long LIMIT_MILLIS = 20_000;
+    private static final HybridTimestamp MADE = HybridTimestamp.ofMicros(Timeline.Clock.START_MICROS);
+    private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, Cluster.POST), "c1");
+    private static final RegisterKey REPLY = new RegisterKey(new Subject(Relation.REPLY, "c1"), "c2");
+
+    static final List<Scenario> ALL = List.of(
+            new Scenario(
+                    "deleted-and-answered-during-a-cut",
+                    "a comment is deleted in one region, and later answered, edited and approved in the others",
+                    Plan.calm(3),
+                    CommentScenarios::deletedAndAnswered),
+            new Scenario(
+                    "reaction-changed-during-a-cut",
+                    "a user changes one reaction in two regions that are cut off from each other",
+                    Plan.calm(2),
+                    CommentScenarios::reactionChanged),
+            new Scenario(
+                    "retry-of-a-purged-comment",
+                    "the tombstone of a comment is settled and purged; then the comment's request comes again",
+                    Scenarios.purged(2),
+                    CommentScenarios::retryAfterPurge),
+            new Scenario(
+                    "deletion-that-comes-late",
+                    "a deletion comes late, after a newer edit from another region",
+                    Plan.calm(2),
+                    CommentScenarios::lateDeletion),
+            Scenario.ofDisasters(
+                    "deletion-on-a-retired-disk",
+                    "only a retired replica has a deletion, and the others have a newer edit; the node starts over",
+                    Plan.calm(3),
+                    CommentScenarios::recoveredDeletion));
+
+    private CommentScenarios() {}
+
+    private static void deletedAndAnswered(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, COMMENT);
+        requireCounts(cluster, COMMENT.subject(), Status.VISIBLE.kind(), 1);
+        cluster.isolate(0);
+        act(cluster, 0, Verb.DELETE, COMMENT);
+        act(cluster, 1, Verb.ADD, REPLY);
+        act(cluster, 1, Verb.EDIT, COMMENT);
+        act(cluster, 2, Verb.JUDGE, COMMENT);
+        cluster.require("all five changes were written", cluster.counter(Counter.COMMENT_CHANGES) == 5);
+        cluster.converge();
+        requireDeleted(cluster);
+        requireCounts(cluster, REPLY.subject(), Status.VISIBLE.kind(), 1);
+    }
+
+    private static void reactionChanged(Cluster cluster) {
+        Subject post = Subject.post(Cluster.POST);
+        react(cluster, 0, 1);
+        cluster.cut(0, 1);
+        react(cluster, 0, 2);
+        react(cluster, 1, 3);
+        cluster.requireCounts(1);
+        cluster.converge();
+        cluster.requireCounts(1);
+        requireCounts(cluster, post, 1, 0);
+        requireCounts(cluster, post, 2, 0);
+        requireCounts(cluster, post, 3, 1);
+    }
+
+    private static void retryAfterPurge(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, COMMENT);
+        act(cluster, 1, Verb.REMOVE, COMMENT);
+        cluster.await("both nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 2);
+        cluster.require("one node has settled it", cluster.counter(Counter.SETTLED) == 1);
+        act(cluster, 0, Verb.ADD, COMMENT);
+        cluster.converge();
+        requireCounts(cluster, COMMENT.subject(), Status.VISIBLE.kind(), 0);
+    }
+
+    private static void lateDeletion(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, COMMENT);
+        act(cluster, 1, Verb.EDIT, COMMENT);
+        cluster.simulation.workload.tap(COMMENT, true, deed(Verb.DELETE), 0, 700_000, false);
+        cluster.converge();
+        requireDeleted(cluster);
+    }
+
+    private static void recoveredDeletion(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, COMMENT);
+        cluster.isolate(2);
+        act(cluster, 2, Verb.DELETE, COMMENT);
+        act(cluster, 1, Verb.EDIT, COMMENT);
+        cluster.retire(0, cluster.world.node(2).id);
+        cluster.run(2_000);
+        cluster.converge();
+        cluster.require("the deletion was recovered", cluster.counter(Counter.RECOVERED) == 1);
+        requireDeleted(cluster);
+    }
+
+    private static Deed deed(Verb verb) {
+        return new Deed(verb, Status.VISIBLE.kind(), "text of " + verb, MADE);
+    }
+
+    private static void act(Cluster cluster, int node, Verb verb, RegisterKey key) {
+        cluster.simulation.workload.tap(key, verb != Verb.REMOVE, deed(verb), node, 0, false);
+        cluster.run(500);
+    }
+
+    private static void react(Cluster cluster, int node, int kind) {
+        cluster.simulation.workload.tap(Cluster.key("ann"), true, Deed.reaction(kind), node, 0, true);
+        cluster.run(500);
+    }
+
+    private static void requireDeleted(Cluster cluster) {
+        for (SimNode node : cluster.world.nodes) {
+            Register held =
+                    cluster.shard(node.index).registers(List.of(COMMENT)).get(0).register();
+            cluster.require(
+                    "only a marker remains",
+                    Comment.in(held).equals(Optional.of(Comment.DELETED))
+                            && held.body().size() == 0);
+        }
+        requireCounts(cluster, COMMENT.subject(), Status.VISIBLE.kind(), 0);
+    }
+
+    private static void requireCounts(Cluster cluster, Subject subject, int kind, long expected) {
+        for (SimNode node : cluster.world.nodes) {
+            long count = cluster.shard(node.index).columns(subject).raw(kind);
+            cluster.require(
+                    "kind " + kind + " of " + subject + " counts " + expected + ", and not " + count,
+                    count == expected);
+        }
+    }
+}

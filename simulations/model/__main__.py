@@ -1,29 +1,37 @@
-"""An executable model of regions with several nodes. See README.md."""
+"""An executable model of regions with several nodes, and of kinds and ranks. See README.md."""
 
 import argparse
 import sys
 from collections import Counter
 
-from rules import CONDITIONS, RULES, LawBroken, switched_off
+from kinds import KindSchedule
+from rules import CONDITIONS, KIND_RULES, RULES, LawBroken, switched_off
 from scenarios import SCENARIOS, Scenario
 from schedule import Schedule
 
 
 def play(seed, tell=False):
-    """`seed` is a number, or the name of a scenario."""
+    """`seed` is a number, "kinds-" and a number, or the name of a scenario."""
+    if str(seed).startswith("kinds-"):
+        return KindSchedule(int(seed.removeprefix("kinds-")), tell).run()
     return (Scenario(seed, tell) if seed in SCENARIOS else Schedule(int(seed), tell)).run()
+
+
+def of_kinds(numbers):
+    return [f"kinds-{number}" for number in numbers]
 
 
 def run(options):
     seen, failed = Counter(), 0
-    for seed in range(options.first, options.first + options.seeds):
+    numbers = range(options.first, options.first + options.seeds)
+    for seed in [*numbers, *of_kinds(numbers)]:
         try:
             seen += play(seed)
         except LawBroken as broken:
             failed += 1
             print(f"seed {seed}:", *broken.args)
     print(", ".join(f"{number} {event}" for event, number in sorted(seen.items())))
-    print(f"{failed} of {options.seeds} schedules broke a law")
+    print(f"{failed} of {2 * options.seeds} schedules broke a law")
     return not failed
 
 
@@ -49,9 +57,13 @@ def is_noticed(name, seeds):
     return False
 
 
+def seeds_for(name, numbers):
+    return [name] if name in SCENARIOS else of_kinds(numbers) if name in KIND_RULES else numbers
+
+
 def mutate(options):
-    names = options.off or [*RULES, *CONDITIONS]
-    return all([is_noticed(name, [name] if name in SCENARIOS else range(options.seeds)) for name in names])
+    names = options.off or [*RULES, *CONDITIONS, *KIND_RULES]
+    return all([is_noticed(name, seeds_for(name, range(options.seeds))) for name in names])
 
 
 def story(options):
@@ -73,9 +85,10 @@ def main():
     mutating = commands.add_parser("mutate", help="switches off one rule or condition at a time; a law must break")
     mutating.add_argument("--seeds", type=int, default=1000, help="how many schedules to try for each")
     telling = commands.add_parser("story", help="prints one schedule, step by step")
-    telling.add_argument("seed", help="a number, or the name of a scenario")
+    telling.add_argument("seed", help="a number, kinds-NUMBER, or the name of a scenario")
     for command in (mutating, telling):
-        command.add_argument("--off", nargs="+", default=[], choices=[*RULES, *CONDITIONS], metavar="RULE")
+        command.add_argument("--off", nargs="+", default=[], choices=[*RULES, *CONDITIONS, *KIND_RULES],
+                             metavar="RULE")
     options = parser.parse_args()
     return {"run": run, "mutate": mutate, "story": story}[options.command](options)
 

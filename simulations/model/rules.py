@@ -36,6 +36,21 @@ RULES = {
     "purged-beyond": "A replica starts over when a peer has purged records that it lacks.",
 }
 
+# The rules of kinds.py.
+KIND_RULES = {
+    "kind-take-back": "A tap that changes the kind takes the old kind's credit back.",
+    "kind-correct": "A replica corrects its column of each kind when another replica's register wins.",
+    "kind-derive": "A retired replica's column of each kind is calculated from the registers.",
+    "rank": "The higher rank wins. The stamp decides only between equal ranks.",
+    "edit-over-add": "An edit has a higher rank than a new comment.",
+    "verdict-by-time": "The rank of a verdict is its time.",
+    "delete-final": "A deletion has the final rank.",
+    "tombstone-final": "The tombstone of a comment has the final rank.",
+    "settle-keeps-rank": "A settled tombstone keeps its rank.",
+    "id-above-horizon": "No comment begins whose id is at or below the horizon.",
+    "remove-after-id": "The tombstone of a comment is not older than the comment's id.",
+}
+
 # Without one of these, a law promises more than the design keeps. The schedule that fails then shows why.
 CONDITIONS = {
     "if-receipt-arrived": "A retry changes nothing only at a node that has the first attempt's record.",
@@ -52,7 +67,7 @@ switched_off = set()
 
 
 def rule(name):
-    assert name in RULES, name
+    assert name in RULES or name in KIND_RULES, name
     return name not in switched_off
 
 

@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.laws.CodecLaws;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -29,6 +30,11 @@ class GoldenFilesTest {
     private static final Stamp LAST = new Stamp(new HybridTimestamp(Long.MAX_VALUE), US);
     private static final Credits BOTH = Credits.of(EU, 1).plus(US, -1);
 
+    private static final Register COMMENT = new Comment(Status.VISIBLE, "ann", "Schön 👍", "bob", 300)
+            .add(EARLY.time())
+            .apply(Register.NEVER, EARLY)
+            .orElseThrow();
+
     private static final List<GoldenFile<?>> FILES = List.of(
             GoldenFile.of(
                     Canonical.EDGE_KEY,
@@ -45,14 +51,35 @@ class GoldenFilesTest {
                     entry("tombstone-of-two", new Register(LATE, false, BOTH)),
                     entry(
                             "toggled-in-turn",
-                            new Register(LAST, true, Credits.of(EU, 65).plus(US, -64)))),
+                            new Register(LAST, true, Credits.of(EU, 65).plus(US, -64))),
+                    entry("reaction", new Register(EARLY, true, Credits.of(EU.forKind(3), 1))),
+                    entry("changed-reaction", new Register(LATE, true, BOTH.plus(US.forKind(31), 1))),
+                    entry("body", new Register(EARLY, true, Credits.of(EU, 1), EARLY.time(), Body.of(0, new byte[] {
+                        0, -1
+                    }))),
+                    entry("comment", COMMENT),
+                    entry(
+                            "judged-comment",
+                            withoutSince(Comment.judge(Status.FILTERED)
+                                    .apply(COMMENT, LATE)
+                                    .orElseThrow())),
+                    entry(
+                            "deleted-comment",
+                            withoutSince(
+                                    Comment.delete("ann").apply(COMMENT, LATE).orElseThrow())),
+                    entry("final-tombstone", new Register(LATE, false, Credits.NONE, LATE.time(), Body.ERASED))),
             GoldenFile.of(
                     Canonical.CREDITS,
                     "credits",
                     entry("none", Credits.NONE),
                     entry("one", Credits.of(EU, 1)),
                     entry("both", BOTH),
-                    entry("largest", Credits.of(EU, Credits.MAX_AMOUNT).plus(US, -Credits.MAX_AMOUNT))),
+                    entry("largest", Credits.of(EU, Credits.MAX_AMOUNT).plus(US, -Credits.MAX_AMOUNT)),
+                    entry(
+                            "kinds",
+                            Credits.of(EU.forKind(2), 1)
+                                    .plus(EU.forKind(10), -1)
+                                    .plus(EU, 1))),
             GoldenFile.of(
                     Canonical.STAMP,
                     "stamp",
@@ -72,7 +99,8 @@ class GoldenFilesTest {
                     "pn_vector",
                     entry("empty", PnVector.EMPTY),
                     entry("one", PnVector.EMPTY.with(EU, new PnCounter(1, 0))),
-                    entry("two", PnVector.EMPTY.with(US, new PnCounter(0, 300)).with(EU, new PnCounter(1_000_000, 7)))),
+                    entry("two", PnVector.EMPTY.with(US, new PnCounter(0, 300)).with(EU, new PnCounter(1_000_000, 7))),
+                    entry("kinds", PnVector.of(EU, new PnCounter(1, 1)).with(EU.forKind(31), new PnCounter(2, 0)))),
             GoldenFile.of(
                     Canonical.VERSION_VECTOR,
                     "version_vector",
@@ -99,6 +127,12 @@ class GoldenFilesTest {
                                                     List.of("eu.example:7001", "[::1]:7001"),
                                                     List.of("http://eu.example:8080"),
                                                     false)))));
+
+    /** The canonical form leaves out {@link Register#since}. */
+    private static Register withoutSince(Register register) {
+        return new Register(
+                register.stamp(), true, register.credits(), register.stamp().time(), register.body());
+    }
 
     @BeforeAll
     static void writeIfAsked() throws IOException {
@@ -148,5 +182,20 @@ class GoldenFilesTest {
         assertThat(register.stamp()).hasToString("0000000000001001@eu/n1/a");
         assertThat(register.present()).isFalse();
         assertThat(register.credits()).hasToString("{ap/n1/a:+1, eu/n1/a:-1}");
+    }
+
+    /** By hand as well. The body of a comment is on disks and in logs, so it must stay readable. */
+    @Test
+    void aCommentIsTheBytesThatItsDescriptionSays() {
+        String stamp = "01" + "0000000000001001" + "07" + "65752f6e312f61";
+        String presentWithBody = "03";
+        String credits = "01" + "09" + "65752f6e312f612332" + "02"; // eu/n1/a#2 +1
+        String rankAndLength = "01" + "08";
+        String fields = "0161" + "026869" + "0162" + "07"; // a, hi, b, 7 ms
+
+        Register register = Canonical.EDGE.decode(
+                HexFormat.of().parseHex(stamp + presentWithBody + credits + rankAndLength + fields));
+
+        assertThat(Comment.in(register)).contains(new Comment(Status.PENDING, "a", "hi", "b", 7));
     }
 }

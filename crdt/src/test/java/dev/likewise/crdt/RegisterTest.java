@@ -3,6 +3,7 @@ package dev.likewise.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RegisterTest {
@@ -77,5 +78,40 @@ class RegisterTest {
         Register written = CountingRule.tap(Register.NEVER, true, FIRST);
 
         assertThatIllegalArgumentException().isThrownBy(() -> CountingRule.tap(written, false, FIRST));
+    }
+
+    @Test
+    void creditsThatCountTwoKindsAreRefused() {
+        Credits both = Credits.of(EU.forKind(1), 1).plus(EU.forKind(2), 1).plus(US, -1);
+        Credits owed = Credits.of(EU.forKind(1), 1).plus(US, -1);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Register(FIRST, true, both))
+                .withMessageContaining("one kind");
+        assertThatIllegalArgumentException().isThrownBy(() -> new Register(FIRST, false, owed));
+    }
+
+    @Test
+    void aPlainLikeKeepsTheReactionAndAnUnlikeTakesItBack() {
+        Register heart =
+                CountingRule.put(3, Body.NONE).apply(Register.NEVER, FIRST).orElseThrow();
+
+        assertThat(CountingRule.tap(heart, true, SECOND).kind()).isEqualTo(3);
+        assertThat(CountingRule.tap(heart, false, SECOND).credits()).hasToString("{eu/n1/a#3:+1, us/n1/a#3:-1}");
+    }
+
+    @Test
+    void aTombstoneHasNoBytesAndNoRankButTheFinalOne() {
+        for (Body body : List.of(Body.of(0, new byte[1]), Body.of(1, new byte[0]), Body.of(Body.FINAL, new byte[1]))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> new Register(FIRST, false, Credits.NONE, FIRST.time(), body));
+        }
+    }
+
+    @Test
+    void aBodyIsBounded() {
+        assertThat(Body.of(0, new byte[Body.BYTES_MAX]).size()).isEqualTo(Body.BYTES_MAX);
+        assertThatIllegalArgumentException().isThrownBy(() -> Body.of(0, new byte[Body.BYTES_MAX + 1]));
+        assertThatIllegalArgumentException().isThrownBy(() -> Body.of(-1, new byte[0]));
     }
 }

@@ -73,4 +73,18 @@ class ReplicaIdTest {
                 .isThrownBy(() -> ReplicaId.parse(text))
                 .withMessageStartingWith("replica: '" + text + "'");
     }
+
+    @Test
+    void theColumnOfAKindIsNoReplica() {
+        ReplicaId replica = ReplicaId.parse("eu/n1/a");
+        ReplicaId column = ReplicaId.parseColumn("eu/n1/a#31");
+
+        assertThat(column).isEqualTo(replica.forKind(31)).isNotEqualTo(replica);
+        assertThat(column.owner()).isEqualTo(replica);
+        assertThat(column.forKind(0)).isEqualTo(replica);
+        assertThatIllegalArgumentException().isThrownBy(() -> ReplicaId.parse("eu/n1/a#31"));
+        for (String kind : List.of("", "0", "01", "32", "-1", "1#1")) {
+            assertThatIllegalArgumentException().as(kind).isThrownBy(() -> ReplicaId.parseColumn("eu/n1/a#" + kind));
+        }
+    }
 }

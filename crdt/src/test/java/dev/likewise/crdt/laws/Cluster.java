@@ -1,5 +1,7 @@
 package dev.likewise.crdt.laws;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
@@ -101,12 +103,28 @@ public final class Cluster {
         Stamp stamp = at.stamp(tapped, wall(at), ageMicros);
         if (at.tap(tapped, present, stamp)) {
             note(Seen.TAP);
-            int ties = laws.written(tapped, stamp, present);
+            int ties = laws.written(tapped, Body.UNRANKED, stamp, present);
             note(Seen.TIE, ties);
             laws.checkTap(at, tapped, old, present, before);
         } else {
             note(Seen.SUPERSEDED);
         }
+        check(at);
+    }
+
+    void change(int replica, int key, Change change) {
+        ModelReplica at = replica(replica);
+        if (isLost(at)) {
+            return;
+        }
+        RegisterKey changed = key(key);
+        Register old = at.register(changed);
+        PnVector before = at.columns(changed.subject());
+        change.apply(old, at.stamp(changed, wall(at), 0)).ifPresent(made -> {
+            at.replace(changed, old, made);
+            laws.written(changed, made.body().rank(), made.stamp(), made.present());
+            laws.checkChange(at, changed, old, before);
+        });
         check(at);
     }
 

@@ -18,6 +18,12 @@ class CountingLawTest {
     }
 
     @Test
+    void afterEveryHistoryTheCountOfEachKindIsExact(TestInfo info) {
+        Property.of(info)
+                .forAll(RUNS / 4, Histories.WITH_KINDS, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
+    }
+
+    @Test
     void historiesGoThroughAllThatMakesCountingHard() {
         int histories = 1_000;
         Map<Cluster.Seen, Integer> through = new EnumMap<>(Cluster.Seen.class);

@@ -83,20 +83,48 @@ class CountingMutationTest {
                 }
             }));
 
+    private static final List<Mutation> OF_KINDS = List.of(
+            new Mutation("the column of the old kind stays", 100, 3, new Rule() {
+                @Override
+                public List<ReplicaId> columns(Register old, Register replacement, ReplicaId replica) {
+                    return List.of(replica.forKind(replacement.kind()));
+                }
+            }),
+            new Mutation("a remote edge corrects only kind 0", 100, 4, new Rule() {
+                @Override
+                public List<ReplicaId> columns(Register old, Register replacement, ReplicaId replica) {
+                    boolean isOwnTap = replacement.stamp().replica().equals(replica);
+                    return isOwnTap ? Rule.super.columns(old, replacement, replica) : List.of(replica);
+                }
+            }),
+            new Mutation("the later stamp wins, whatever the ranks", 100, 5, new Rule() {
+                @Override
+                public Register merge(Register mine, Register heard) {
+                    return heard.stamp().isAfter(mine.stamp()) ? heard : mine;
+                }
+            }));
+
     @TestFactory
-    Stream<DynamicTest> everyBrokenRuleIsNoticed() {
-        return MUTATIONS.stream().map(mutation -> dynamicTest(mutation.name(), () -> assertNoticed(mutation)));
+    Stream<DynamicTest> everyBrokenRuleOfKindsIsNoticed() {
+        return OF_KINDS.stream()
+                .map(mutation -> dynamicTest(mutation.name(), () -> assertNoticed(mutation, Histories.WITH_KINDS)));
     }
 
-    private static void assertNoticed(Mutation mutation) {
+    @TestFactory
+    Stream<DynamicTest> everyBrokenRuleIsNoticed() {
+        return MUTATIONS.stream()
+                .map(mutation -> dynamicTest(mutation.name(), () -> assertNoticed(mutation, Histories.ANY)));
+    }
+
+    private static void assertNoticed(Mutation mutation, Gen<List<Step>> histories) {
         OptionalLong seed = LongStream.rangeClosed(1, mutation.seedsMax())
-                .filter(candidate -> isNoticed(mutation, Histories.ANY.draw(new Seeded(candidate))))
+                .filter(candidate -> isNoticed(mutation, histories.draw(new Seeded(candidate))))
                 .findFirst();
         assertThat(seed)
                 .as("the seed among %d that notices", mutation.seedsMax())
                 .isPresent();
 
-        List<Step> noticing = Histories.ANY.draw(new Seeded(seed.getAsLong()));
+        List<Step> noticing = histories.draw(new Seeded(seed.getAsLong()));
         List<Step> smallest = Histories.SHRINKER.smallest(noticing, history -> isNoticed(mutation, history), 5_000);
         assertThat(smallest)
                 .as("the smallest history, from seed %d", seed.getAsLong())

@@ -1,5 +1,6 @@
 package dev.likewise.crdt.laws;
 
+import dev.likewise.crdt.Comment.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,15 +15,10 @@ public final class Histories {
      * Histories of any kind. Each has a mixture of its own, some kinds of step often, some seldom, some not at all, and a
      * crowd of its own, few replicas and keys or all of them: a fault that needs one mixture is seldom met in the average.
      */
-    public static final Gen<List<Step>> ANY = random -> {
-        Crowd crowd = new Crowd(random, random.between(2, Cluster.REPLICAS), random.between(1, Cluster.KEY_COUNT));
-        List<Function<Crowd, Step>> mixture = mixture(random);
-        List<Step> steps = new ArrayList<>();
-        for (int n = random.between(1, 80); n > 0; n--) {
-            steps.add(random.pick(mixture).apply(crowd));
-        }
-        return steps;
-    };
+    public static final Gen<List<Step>> ANY = random -> draw(random, false);
+
+    /** The same with reactions on the first subject. The second subject has comments in place of likes. */
+    public static final Gen<List<Step>> WITH_KINDS = random -> draw(random, true);
 
     private static final List<Long> AGES_MICROS = List.of(0L, 0L, 0L, 1L, 30L, 300L);
 
@@ -42,6 +38,17 @@ public final class Histories {
 
     private Histories() {}
 
+    private static List<Step> draw(Seeded random, boolean kinds) {
+        Crowd crowd =
+                new Crowd(random, random.between(2, Cluster.REPLICAS), random.between(1, Cluster.KEY_COUNT), kinds);
+        List<Function<Crowd, Step>> mixture = mixture(random);
+        List<Step> steps = new ArrayList<>();
+        for (int n = random.between(1, 80); n > 0; n--) {
+            steps.add(random.pick(mixture).apply(crowd));
+        }
+        return steps;
+    }
+
     private static List<Function<Crowd, Step>> mixture(Seeded random) {
         List<Function<Crowd, Step>> mixture = new ArrayList<>();
         NEEDED.forEach(kind -> mixture.addAll(Collections.nCopies(random.between(3, 9), kind)));
@@ -50,9 +57,22 @@ public final class Histories {
     }
 
     /** Who takes part. */
-    private record Crowd(Seeded random, int replicas, int keys) {
+    private record Crowd(Seeded random, int replicas, int keys, boolean kinds) {
         Step tap() {
-            return new Step.Tap(replica(), key(), random.chance(55), random.pick(AGES_MICROS));
+            int replica = replica();
+            int key = key();
+            if (kinds && key >= Cluster.KEY_COUNT / 2) {
+                Step.Discuss.Verb verb = random.pick(List.of(Step.Discuss.Verb.values()));
+                List<Status> states = List.of(Status.values());
+                return new Step.Discuss(
+                        replica,
+                        key,
+                        verb,
+                        random.pick(verb == Step.Discuss.Verb.JUDGE ? states : states.subList(0, 2)));
+            }
+            return kinds && random.coin()
+                    ? new Step.React(replica, key, random.coin() ? 0 : random.pick(Values.KINDS))
+                    : new Step.Tap(replica, key, random.chance(55), random.pick(AGES_MICROS));
         }
 
         Step sendEdge() {
@@ -76,8 +96,9 @@ public final class Histories {
             return random.below(replicas);
         }
 
+        /** With kinds, a crowd of two keys already has both subjects. */
         int key() {
-            return random.below(keys);
+            return random.below(keys) * (kinds ? Cluster.KEY_COUNT - 1 : 1) % Cluster.KEY_COUNT;
         }
     }
 }

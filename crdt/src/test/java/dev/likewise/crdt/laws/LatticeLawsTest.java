@@ -21,8 +21,7 @@ class LatticeLawsTest {
 
     private static final List<LatticeLaws<?>> MERGEABLE = List.of(
             new LatticeLaws<>("HybridTimestamp", Values.TIME, HybridTimestamp::max, (a, b) -> a.packed() >= b.packed()),
-            new LatticeLaws<>(
-                    "Edge", Values.EDGE, Register::merge, (a, b) -> !b.stamp().isAfter(a.stamp())),
+            new LatticeLaws<>("Edge", Values.EDGE, Register::merge, LatticeLawsTest::covers),
             new LatticeLaws<>("PnCounter", Values.COLUMN, PnCounter::merge, PnCounter::covers),
             new LatticeLaws<>("PnVector", Values.VECTOR, PnVector::merge, LatticeLawsTest::covers),
             new LatticeLaws<>("VersionVector", Values.VERSION_VECTOR, VersionVector::merge, LatticeLawsTest::covers),
@@ -32,6 +31,11 @@ class LatticeLawsTest {
     @TestFactory
     Stream<DynamicTest> everyMergeIsALattice(TestInfo info) {
         return MERGEABLE.stream().flatMap(laws -> laws.tests(Property.of(info), RUNS));
+    }
+
+    private static boolean covers(Register a, Register b) {
+        return a.body().rank() > b.body().rank()
+                || (a.body().rank() == b.body().rank() && !b.stamp().isAfter(a.stamp()));
     }
 
     private static boolean covers(PnVector a, PnVector b) {

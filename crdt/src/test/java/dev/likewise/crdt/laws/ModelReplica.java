@@ -10,6 +10,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -95,7 +96,7 @@ public final class ModelReplica {
     /** Hears columns; nobody tells a replica its own, and those of the retired are what the registers say. */
     public void hear(Subject subject, PnVector heard) {
         heard.forEach((replica, column) -> {
-            if (!replica.equals(id) && !derives(replica)) {
+            if (!replica.owner().equals(id) && !derives(replica.owner())) {
                 PnVector mine = columns(subject);
                 columns.put(subject, mine.with(replica, rule.merge(mine.column(replica), column)));
             }
@@ -111,30 +112,35 @@ public final class ModelReplica {
     /** Learns that a replica is gone for good. */
     public void retire(ReplicaId gone) {
         if (retired.add(gone) && derives(gone)) {
-            columns.replaceAll((subject, vector) -> vector.with(gone, PnCounter.ZERO));
-            registers.forEach(
-                    (key, register) -> derive(key.subject(), gone, rule.correction(Register.NEVER, register, gone)));
+            columns.forEach((subject, vector) -> vector.ownedBy(gone)
+                    .forEach((column, heard) ->
+                            columns.put(subject, columns(subject).with(column, PnCounter.ZERO))));
+            registers.forEach((key, register) -> derive(key.subject(), gone, Register.NEVER, register));
         }
     }
 
-    private void replace(RegisterKey key, Register old, Register replacement) {
+    void replace(RegisterKey key, Register old, Register replacement) {
         registers.put(key, replacement);
         Subject subject = key.subject();
-        int d = rule.correction(old, replacement, id);
-        if (d != 0) {
-            columns.put(
-                    subject,
-                    columns(subject).with(id, columns(subject).column(id).plus(d)));
+        for (ReplicaId column : rule.columns(old, replacement, id)) {
+            int d = rule.correction(old, replacement, column);
+            if (d != 0) {
+                columns.put(
+                        subject,
+                        columns(subject)
+                                .with(column, columns(subject).column(column).plus(d)));
+            }
         }
-        retired.stream()
-                .filter(this::derives)
-                .forEach(gone -> derive(subject, gone, rule.correction(old, replacement, gone)));
+        retired.stream().filter(this::derives).forEach(gone -> derive(subject, gone, old, replacement));
     }
 
-    private void derive(Subject subject, ReplicaId gone, int d) {
-        PnVector vector = columns(subject);
-        PnCounter derived = PnCounter.ofNet(vector.column(gone).net() + d);
-        columns.put(subject, vector.with(gone, derived));
+    private void derive(Subject subject, ReplicaId gone, Register old, Register replacement) {
+        for (ReplicaId column : rule.columns(old, replacement, gone)) {
+            PnVector vector = columns(subject);
+            PnCounter derived =
+                    PnCounter.ofNet(vector.column(column).net() + rule.correction(old, replacement, column));
+            columns.put(subject, vector.with(column, derived));
+        }
     }
 
     private boolean derives(ReplicaId replica) {
@@ -168,6 +174,15 @@ public final class ModelReplica {
                 .filter(entry -> entry.getKey().subject().equals(subject))
                 .mapToLong(entry -> entry.getValue().credits().of(replica))
                 .sum();
+    }
+
+    /** How many present members of a subject have this kind. */
+    public long live(Subject subject, int kind) {
+        return registers.entrySet().stream()
+                .filter(entry -> entry.getKey().subject().equals(subject))
+                .map(Map.Entry::getValue)
+                .filter(register -> register.present() && register.kind() == kind)
+                .count();
     }
 
     /** How many members of a subject are present. */

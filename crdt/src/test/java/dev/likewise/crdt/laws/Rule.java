@@ -5,6 +5,7 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import java.util.List;
 
 /** What a {@link ModelReplica} counts by: the real rules, unless a test hands in one that breaks one of them. */
 public interface Rule {
@@ -19,6 +20,11 @@ public interface Rule {
     /** See {@link CountingRule#correction}. */
     default int correction(Register old, Register replacement, ReplicaId replica) {
         return CountingRule.correction(old, replacement, replica);
+    }
+
+    /** See {@link CountingRule#columns}. */
+    default List<ReplicaId> columns(Register old, Register replacement, ReplicaId replica) {
+        return CountingRule.columns(old, replacement, replica);
     }
 
     /** See {@link Register#merge}. */

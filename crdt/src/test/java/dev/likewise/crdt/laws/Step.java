@@ -1,5 +1,12 @@
 package dev.likewise.crdt.laws;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Register;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One thing that happens in a history; see the methods of {@link Cluster}. */
@@ -24,6 +31,40 @@ public sealed interface Step {
             return Stream.of(new Tap(replica, key, present, 0), new Tap(replica, 0, present, ageMicros))
                     .filter(step -> !step.equals(this))
                     .map(Step.class::cast);
+        }
+    }
+
+    /** A user reacts. */
+    record React(int replica, int key, int kind) implements Step {
+        @Override
+        public void run(Cluster cluster) {
+            cluster.change(replica, key, CountingRule.put(kind, Body.NONE));
+        }
+    }
+
+    /** Somebody adds a comment, or changes it. */
+    record Discuss(int replica, int key, Verb verb, Status status) implements Step {
+        enum Verb {
+            ADD,
+            EDIT,
+            JUDGE,
+            REMOVE
+        }
+
+        @Override
+        public void run(Cluster cluster) {
+            cluster.change(
+                    replica,
+                    key,
+                    switch (verb) {
+                        case ADD -> new Comment(status, "ann", "added").add(HybridTimestamp.ZERO);
+                        case EDIT -> Comment.edit("ann", "edited", status);
+                        case JUDGE -> Comment.judge(status);
+                        case REMOVE ->
+                            (old, stamp) -> Optional.of(old)
+                                    .filter(Register::present)
+                                    .map(held -> CountingRule.tap(held, false, stamp));
+                    });
         }
     }
 

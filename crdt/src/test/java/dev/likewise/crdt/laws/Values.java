@@ -1,5 +1,6 @@
 package dev.likewise.crdt.laws;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -13,6 +14,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,6 +32,9 @@ public final class Values {
             ReplicaId.of("us", "n1", "a"));
 
     public static final Gen<ReplicaId> REPLICA = Gen.of(REPLICAS);
+
+    /** Kinds other than 0. As text, 10 sorts before 2. */
+    public static final List<Integer> KINDS = List.of(1, 2, 10, Register.KINDS - 1);
 
     /** From 0 to {@link Long#MAX_VALUE}: small, of any length in bits, or the largest. */
     public static final Gen<Long> NATURAL = Gen.oneOf(List.of(
@@ -49,10 +54,15 @@ public final class Values {
 
     public static final Gen<Stamp> STAMP = random -> new Stamp(TIME.draw(random), REPLICA.draw(random));
 
+    /** Bodies of few ranks, so that ranks are often equal. */
+    public static final Gen<Body> BODY = random -> Body.of(
+            random.chance(80) ? random.below(3) : NATURAL.draw(random),
+            random.bytes(random.pick(List.of(0, 1, 5, 130))));
+
     /** Credits that add up to anything. */
     public static final Gen<Credits> CREDITS = random -> {
         Credits credits = Credits.NONE;
-        for (ReplicaId replica : random.some(REPLICAS)) {
+        for (ReplicaId replica : columns(random)) {
             credits = credits.plus(
                     replica, random.chance(90) ? random.between(-3, 3) : random.between(-(1 << 20), 1 << 20));
         }
@@ -66,7 +76,7 @@ public final class Values {
 
     public static final Gen<PnVector> VECTOR = random -> {
         PnVector vector = PnVector.EMPTY;
-        for (ReplicaId replica : random.some(REPLICAS)) {
+        for (ReplicaId replica : columns(random)) {
             vector = vector.with(replica, COLUMN.draw(random));
         }
         return vector;
@@ -102,6 +112,15 @@ public final class Values {
 
     private Values() {}
 
+    /** The ids of some columns. Half of the draws have only kind 0. */
+    private static List<ReplicaId> columns(Seeded random) {
+        List<ReplicaId> columns = new ArrayList<>(random.some(REPLICAS));
+        if (random.coin()) {
+            random.some(KINDS).forEach(kind -> columns.add(REPLICA.draw(random).forKind(kind)));
+        }
+        return columns;
+    }
+
     private static String anyId(Seeded random) {
         StringBuilder id = new StringBuilder();
         for (int n = random.between(1, 8); n > 0; n--) {
@@ -128,7 +147,12 @@ public final class Values {
         Seeded random = new Seeded(31 * stamp.time().packed() + stamp.hashCode());
         boolean present = random.coin();
         Credits credits = CREDITS.draw(random);
-        return new Register(
-                stamp, present, credits.plus(REPLICA.draw(random), (int) ((present ? 1 : 0) - credits.sum())));
+        int counted = random.coin() ? 0 : random.pick(KINDS);
+        for (int kind = 0; kind < Register.KINDS; kind++) {
+            long missing = (present && kind == counted ? 1 : 0) - credits.sum(kind);
+            credits = credits.plus(REPLICA.draw(random).forKind(kind), (int) missing);
+        }
+        Body body = random.coin() ? Body.NONE : BODY.draw(random);
+        return new Register(stamp, present, credits, stamp.time(), present ? body : body.removed());
     }
 }

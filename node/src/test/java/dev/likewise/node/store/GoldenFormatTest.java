@@ -6,6 +6,7 @@ import static dev.likewise.node.store.StoreFiles.C;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class GoldenFormatTest {
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_767_225_600_000_000L);
     private static final RegisterKey KEY = new RegisterKey(new Subject(1, "post"), "usér");
-    private static final List<ReplicaId> NUMBERED = List.of(A, B, C);
+    private static final List<ReplicaId> NUMBERED = List.of(A, B, C, A.forKind(31));
 
     private static final Map<String, StoredRegister> REGISTERS = registers();
     private static final ShardState STATE = new ShardState(
@@ -59,26 +60,34 @@ class GoldenFormatTest {
     private static Map<String, StoredRegister> registers() {
         Credits moved = Credits.of(A, 1).plus(B, -1).plus(C, 1);
         return Map.of(
-                "present", StoredRegister.of(new Register(new Stamp(TIME, A), true, Credits.of(A, 1)), 9),
+                "with a kind",
+                StoredRegister.of(new Register(new Stamp(TIME, A), true, Credits.of(A.forKind(31), 1)), 9),
+                "with a rank and bytes",
+                StoredRegister.of(
+                        new Register(
+                                new Stamp(TIME, A), true, Credits.of(A, 1), TIME, Body.of(300, new byte[] {0, -1})),
+                        9),
+                "with the final rank, absent",
+                StoredRegister.of(new Register(new Stamp(TIME, B), false, Credits.NONE, TIME, Body.ERASED), 300),
+                "present",
+                StoredRegister.of(new Register(new Stamp(TIME, A), true, Credits.of(A, 1)), 9),
                 "present with another's credit",
-                        StoredRegister.of(new Register(new Stamp(TIME, B), true, Credits.of(A, 1)), 9),
-                "present with three credits", StoredRegister.of(new Register(new Stamp(TIME, C), true, moved), 9),
+                StoredRegister.of(new Register(new Stamp(TIME, B), true, Credits.of(A, 1)), 9),
+                "present with three credits",
+                StoredRegister.of(new Register(new Stamp(TIME, C), true, moved), 9),
                 "present for longer",
-                        StoredRegister.of(
-                                new Register(
-                                        new Stamp(TIME, B),
-                                        true,
-                                        Credits.of(A, 1),
-                                        HybridTimestamp.ofMicros(1_767_225_599_000_000L)),
-                                9),
-                "tombstone", StoredRegister.of(new Register(new Stamp(TIME, B), false, Credits.NONE), 300),
+                StoredRegister.of(
+                        new Register(
+                                new Stamp(TIME, B),
+                                true,
+                                Credits.of(A, 1),
+                                HybridTimestamp.ofMicros(1_767_225_599_000_000L)),
+                        9),
+                "tombstone",
+                StoredRegister.of(new Register(new Stamp(TIME, B), false, Credits.NONE), 300),
                 "tombstone with credits",
-                        StoredRegister.of(
-                                new Register(
-                                        new Stamp(TIME, B),
-                                        false,
-                                        Credits.of(A, 1).plus(B, -1)),
-                                1));
+                StoredRegister.of(
+                        new Register(new Stamp(TIME, B), false, Credits.of(A, 1).plus(B, -1)), 1));
     }
 
     private static final ShardState LATER_STATE = STATE.withShared(300)
@@ -124,6 +133,7 @@ class GoldenFormatTest {
         forms.put("receipts", receipt(RECEIPT));
         forms.put("receipts without a version", receipt(NOT_LIKED));
         forms.put("meta replica", out().text(A.toString()));
+        forms.put("meta replica of a kind", out().text(A.forKind(31).toString()));
         forms.put("meta shard 3", Values.writeShardState(out(), UNPROVEN_STATE, GoldenFormatTest::numberOf));
         forms.put("meta shard 3 empty", Values.writeShardState(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
         forms.put("meta identity", out().raw(identity().toBytes()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
@@ -42,7 +43,7 @@ class AuditRepairsTest {
         assertThat(a.column("p", a.id)).isEqualTo(new PnCounter(4, 2));
         assertThat(outcome.counts()).containsOnlyKeys(POST);
         assertThat(a.applied(a.id)).isEqualTo(end + 1);
-        assertThat(lastRecord().columns()).isEqualTo(Map.of(POST, new PnCounter(4, 2)));
+        assertThat(lastRecord().columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(4, 2))));
         assertThat(lastRecord().taps()).isEmpty();
         assertThat(lastRecord().corrections()).isEmpty();
     }
@@ -155,5 +156,38 @@ class AuditRepairsTest {
                 new Input.DeriveRows(List.of(MemberRow.of(KEY, HybridTimestamp.ofMicros(7)))));
 
         assertThat(a.storedRegisters()).isEqualTo(before);
+    }
+
+    @Test
+    void eachKindIsRepairedAloneAndOnce() {
+        a.step(Steps.at(1), Steps.react("p", "u", 1), Steps.react("p", "v", 2));
+        a.draft()
+                .column(POST, a.id.forKind(1), new PnCounter(4, 0))
+                .column(POST, a.id.forKind(2), new PnCounter(1, 1))
+                .commit();
+        a.restart();
+
+        a.step(
+                Steps.at(2),
+                new Input.Repair(POST, -3, 1, 1),
+                new Input.Repair(POST, 1, 1, 2),
+                new Input.Repair(POST, 1, 1, 2));
+
+        a.audit();
+        assertThat(lastRecord().columns().get(POST).size()).isEqualTo(2);
+        assertThat(lastRecord().kindChanges()).isEmpty();
+    }
+
+    @Test
+    void manyRepairsInOneStepDoNotOverflowARecord() {
+        a.step(
+                Steps.at(1),
+                IntStream.range(0, 9_000)
+                        .mapToObj(i -> new Input.Repair(Subject.post("x".repeat(120) + i), 1, 0, 31))
+                        .toArray(Input[]::new));
+
+        assertThat(Steps.log(a, a.id))
+                .hasSizeGreaterThan(1)
+                .allMatch(stored -> stored.bytes().length <= a.settings.recordBytes() + 200);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
@@ -133,5 +134,28 @@ class DigestScanTest {
 
         assertThat(Arrays.stream(members).min().orElseThrow()).isGreaterThan(50);
         assertThat(Arrays.stream(members).max().orElseThrow()).isLessThan(160);
+    }
+
+    @Test
+    void theCheckOfAPeersColumnsSeesTwoKindsThatAreSwapped() {
+        TestReplica replica = TestReplica.of("a");
+        replica.step(Steps.at(1), Steps.react("p", "u", 1), Steps.react("p", "v", 2));
+        assertThat(columnsAreRight(replica)).isTrue();
+
+        replica.draft()
+                .column(Subject.post("p"), replica.id.forKind(1), new PnCounter(2, 0))
+                .column(Subject.post("p"), replica.id.forKind(2), new PnCounter(1, 1))
+                .commit();
+
+        assertThat(columnsAreRight(replica)).isFalse();
+    }
+
+    private static boolean columnsAreRight(TestReplica replica) {
+        try (ShardMoment moment = replica.reader().moment()) {
+            DigestScan.ColumnCheck check = new DigestScan.ColumnCheck(moment, replica.id);
+            new DigestScan(moment, new Rules(), Optional.of(check)).step(100);
+            check.step(100);
+            return check.isRight();
+        }
     }
 }

@@ -2,6 +2,10 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -708,5 +712,42 @@ class DigestsTest implements TestCluster.Listener {
         }
 
         assertThat(refused).isBetween(8, 32);
+    }
+
+    @Test
+    void aLostDeletionIsFoundAndWinsOverTheLaterStamp() {
+        start(A, B);
+        RegisterKey key = new RegisterKey(new Subject(Relation.COMMENT, "p"), "c");
+        cluster.step(
+                A, Steps.change(key, new Comment(Status.VISIBLE, "ann", "first").add(HybridTimestamp.ofMicros(1))));
+        cluster.deliverAll();
+        cluster.step(A, Steps.change(key, Comment.delete("ann")));
+        cluster.step(B, Steps.change(key, Comment.edit("ann", "second", Status.VISIBLE)));
+        Register edited = cluster.get(B).register(key);
+        cluster.deliverAll();
+        plant(B, key, StoredRegister.of(edited, 0));
+
+        digest();
+
+        assertThat(found(B)).contains("1 missing or older here");
+        cluster.assertAgreement();
+        assertThat(Comment.in(cluster.get(B).register(key))).contains(Comment.DELETED);
+    }
+
+    @Test
+    void aBodyThatDiffersUnderTheSameStampIsReported() {
+        start(A, B);
+        cluster.step(A, Steps.change(key(1), CountingRule.put(0, Body.of(0, new byte[] {1}))));
+        cluster.deliverAll();
+        Register held = cluster.get(B).register(key(1));
+        plant(
+                B,
+                key(1),
+                StoredRegister.of(
+                        new Register(held.stamp(), true, held.credits(), held.since(), Body.of(0, new byte[] {2})), 0));
+
+        digest();
+
+        assertThat(found(A)).contains("1 differ under the same stamp");
     }
 }

@@ -2,15 +2,22 @@ package dev.likewise.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.CountingRule.Change;
+import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardState;
@@ -234,5 +241,72 @@ class LostTapsTest {
 
         assertThat(result.kind()).isEqualTo(TapResult.Kind.CHANGED);
         assertThat(result.register().present()).isFalse();
+    }
+
+    private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, "p"), "c");
+    private static final Change ADD =
+            new Comment(Status.PENDING, "ann", "first").add(stamp(0, B).time());
+
+    private Register changed(Register before, Change change, long micros) {
+        return change.apply(before, stamp(micros, old.id)).orElseThrow();
+    }
+
+    private TapResult takenAgain(Register lost) {
+        return result(fresh.step(Steps.at(++millis), new Input.Tap(new LostTaps.Tap(COMMENT, lost))));
+    }
+
+    @Test
+    void aCommentIsTakenAgainWithItsStatusTextAndTime() {
+        Register lost = changed(Register.NEVER, ADD, 500);
+
+        Register taken = takenAgain(lost).register();
+
+        assertThat(Comment.in(taken)).isEqualTo(Comment.in(lost));
+        assertThat(taken.since()).isEqualTo(lost.since());
+        assertThat(taken.credits()).isEqualTo(Credits.of(fresh.id.forKind(Status.PENDING.kind()), 1));
+        fresh.audit();
+    }
+
+    @Test
+    void aLostDeletionWinsOverANewerEditAndALostEditLosesToAnOlderDeletion() {
+        Register added = changed(Register.NEVER, ADD, 1);
+        Change edit = Comment.edit("ann", "second", Status.VISIBLE);
+        takenAgain(changed(added, edit, 900));
+
+        assertThat(takenAgain(changed(added, Comment.delete("ann"), 100)).kind())
+                .isEqualTo(TapResult.Kind.CHANGED);
+        assertThat(takenAgain(changed(added, edit, 5_000)).kind()).isEqualTo(TapResult.Kind.SUPERSEDED);
+        assertThat(Comment.in(fresh.register(COMMENT))).contains(Comment.DELETED);
+    }
+
+    @Test
+    void aLostTombstoneOfACommentStaysFinalWhereTheCommentIsUnknown() {
+        Register removed = CountingRule.tap(changed(Register.NEVER, ADD, 1), false, stamp(2, old.id));
+
+        assertThat(takenAgain(removed).register().body()).isEqualTo(Body.ERASED);
+    }
+
+    /** The comment may have a purged tombstone. If it has none, it may still arrive, and must then be deleted. */
+    @Test
+    void ofACommentBelowTheHorizonOnlyTheDeletionIsTakenAgain() {
+        fresh.draft()
+                .state(state ->
+                        state.withPurged(VersionVector.EMPTY, stamp(10, B).time()))
+                .commit();
+        fresh.restart();
+        Register added = changed(Register.NEVER, ADD, 500);
+
+        assertThat(takenAgain(added).kind()).isEqualTo(TapResult.Kind.SUPERSEDED);
+        assertThat(takenAgain(changed(added, Comment.delete("ann"), 600)).kind())
+                .isEqualTo(TapResult.Kind.CHANGED);
+    }
+
+    @Test
+    void ofRegistersADeletionCountsAlthoughTheNewStoreHasALaterStamp() {
+        step(Steps.change(COMMENT, ADD), Steps.change(COMMENT, Comment.delete("ann")));
+        old.draft().trim(old.id, 1).commit();
+        fresh.step(Steps.at(100), Steps.change(COMMENT, ADD));
+
+        assertThat(members(unsent(VersionVector.EMPTY))).containsExactly("c");
     }
 }

@@ -107,8 +107,8 @@ class OwnLogTest {
                 .flatExtracting(DecodedRecord::corrections)
                 .extracting(DecodedRecord.Correction::delta)
                 .containsExactly(-1, -1);
-        assertThat(log.get(2).columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(2, 1))));
-        assertThat(log.get(3).columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(2, 2))));
+        assertThat(log.get(2).columns()).isEqualTo(Map.of(POST, PnVector.of(b.id, new PnCounter(2, 1))));
+        assertThat(log.get(3).columns()).isEqualTo(Map.of(POST, PnVector.of(b.id, new PnCounter(2, 2))));
         b.audit();
     }
 

@@ -55,6 +55,7 @@ class RetiredColumnsTest {
         NavigableMap<Subject, PnCounter> expected = new TreeMap<>();
         credits(at, gone).forEach((subject, sum) -> expected.put(subject, PnCounter.ofNet(sum)));
         assertThat(columns).as("columns of %s at %s", gone, at.id).isEqualTo(expected);
+        at.assertCredited(gone);
         assertThat(at.reader().state().derived()).contains(gone);
     }
 
@@ -88,6 +89,7 @@ class RetiredColumnsTest {
                 .get(A)
                 .draft()
                 .column(Subject.post("lost"), C, new PnCounter(3, 1))
+                .column(Subject.post("lost"), C.forKind(2), new PnCounter(1, 0))
                 .commit();
         cluster.cluster.restart(A, () -> cluster.cluster.get(A).restart());
         cluster.cluster.remove(C);
@@ -136,7 +138,9 @@ class RetiredColumnsTest {
                     cluster.all().stream().map(replica -> replica.id).toList();
             ReplicaId at = there.get(random.nextInt(there.size()));
             switch (random.nextInt(8)) {
-                case 0, 1, 2 -> played.like(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
+                case 0 -> played.like(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
+                case 1, 2 ->
+                    cluster.step(at, Steps.react("p" + random.nextInt(4), "u" + random.nextInt(3), random.nextInt(3)));
                 case 3, 4 -> played.unlike(at, "p" + random.nextInt(4), "u" + random.nextInt(3));
                 case 5 -> cluster.deliverSome(random.nextInt(6));
                 case 6 -> cluster.restart(at, () -> cluster.get(at).restart());

@@ -1,5 +1,8 @@
 package dev.likewise.replication.replica;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.Member;
@@ -14,6 +17,7 @@ import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Short ways to say what happens to a replica. */
 final class Steps {
@@ -40,6 +44,14 @@ final class Steps {
 
     static Input.Tap tap(RegisterKey key, boolean present, long ageMicros) {
         return new Input.Tap(key, present, HybridTimestamp.ZERO, ageMicros);
+    }
+
+    static Input.Tap react(String post, String user, int kind) {
+        return change(RegisterKey.like(post, user), CountingRule.put(kind, Body.NONE));
+    }
+
+    static Input.Tap change(RegisterKey key, Change change) {
+        return new Input.Tap(key, true, HybridTimestamp.ZERO, 0, Optional.of(change));
     }
 
     /** Records of one origin, as they come from a peer. */

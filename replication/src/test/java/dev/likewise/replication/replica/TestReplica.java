@@ -197,17 +197,26 @@ final class TestReplica {
         return registers;
     }
 
-    /** The audit law: the own column of each subject is the sum of the own credits over its registers. */
+    /** The audit law: the own column of each subject and kind is the sum of the own credits over its registers. */
     void audit() {
-        NavigableMap<Subject, Long> credits = new TreeMap<>();
-        reader().forEachRegister((key, stored) ->
-                credits.merge(key.subject(), (long) stored.register().credits().of(id), Long::sum));
-        NavigableMap<Subject, Long> columns = new TreeMap<>();
-        reader().forEachColumns((subject, vector) ->
-                columns.put(subject, vector.column(id).net()));
-        credits.keySet().forEach(subject -> columns.putIfAbsent(subject, 0L));
-        columns.keySet().forEach(subject -> credits.putIfAbsent(subject, 0L));
-        assertThat(columns).as("net columns of %s against its credits", id).isEqualTo(credits);
+        assertCredited(id);
+    }
+
+    /** The same for the columns of any replica. */
+    void assertCredited(ReplicaId owner) {
+        NavigableMap<String, Long> credits = new TreeMap<>();
+        reader().forEachRegister((key, stored) -> stored.register()
+                .credits()
+                .forEach((column, amount) -> credits.merge(
+                        key.subject() + " " + column, column.owner().equals(owner) ? amount : 0L, Long::sum)));
+        NavigableMap<String, Long> columns = new TreeMap<>();
+        reader().forEachColumns((subject, vector) -> vector.ownedBy(owner)
+                .counting()
+                .forEach((column, value) -> columns.put(subject + " " + column, value.net())));
+        credits.values().removeIf(sum -> sum == 0);
+        assertThat(columns)
+                .as("net columns of %s against its credits, at %s", owner, id)
+                .isEqualTo(credits);
     }
 
     /** How far this replica has applied one origin's log. */

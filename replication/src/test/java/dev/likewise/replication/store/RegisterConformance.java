@@ -5,6 +5,8 @@ import static dev.likewise.replication.store.CommitDraft.unliked;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
@@ -56,6 +58,68 @@ abstract class RegisterConformance extends StoreFixture {
         assertThat(members(store.shard(0).presentMembers(POST, "b", 3))).containsExactly("c\u00e9", "\ud83d\ude00");
         assertThat(members(store.shard(0).presentMembers(POST, "a", 1))).containsExactly("ab");
         assertThat(store.shard(1).presentMembers(POST, "", 3)).isEmpty();
+    }
+
+    @Test
+    void presentMembersComeBackwardsPageByPageAndStopAtTheNeighbours() {
+        CommitDraft draft = draft(0);
+        SampleIds.keys().forEach(key -> draft.put(key, key.member().equals("aa") ? unliked(A, 1, 1) : liked(A, 1)));
+        draft.record(A, 20).commit();
+        draft(1).put(KEY, liked(A, 1)).commit();
+        ShardReader shard = store.shard(0);
+
+        for (Subject subject : SampleIds.subjects()) {
+            List<String> backwards = new ArrayList<>();
+            for (List<String> page = members(shard.presentMembersBefore(subject, "", 7));
+                    !page.isEmpty();
+                    page = members(shard.presentMembersBefore(subject, page.get(page.size() - 1), 7))) {
+                assertThat(page)
+                        .hasSizeLessThanOrEqualTo(7)
+                        .doesNotContain(backwards.isEmpty() ? "" : backwards.get(backwards.size() - 1));
+                backwards.addAll(page);
+            }
+            Collections.reverse(backwards);
+            assertThat(backwards)
+                    .doesNotContain("aa")
+                    .isNotEmpty()
+                    .isEqualTo(members(shard.presentMembers(subject, "", 100)));
+        }
+        assertThat(members(shard.presentMembersBefore(Subject.post("a"), "aab", 2)))
+                .containsExactly("aaa", "a!");
+        assertThat(shard.presentMembersBefore(POST, "", 3)).isEmpty();
+    }
+
+    @Test
+    void kindsAndBodiesAreKept() {
+        byte[] bytes = new byte[Body.BYTES_MAX];
+        bytes[bytes.length - 1] = -1;
+        Register first = CountingRule.put(2, Body.of(1, bytes))
+                .apply(Register.NEVER, new Stamp(new HybridTimestamp(1), A))
+                .orElseThrow();
+        Stamp later = new Stamp(new HybridTimestamp(2), B);
+        Map<RegisterKey, StoredRegister> written = Map.of(
+                RegisterKey.like("p", "largest"), StoredRegister.of(first, 1),
+                RegisterKey.like("p", "changed"),
+                        StoredRegister.of(
+                                CountingRule.put(31, Body.ERASED)
+                                        .apply(first, later)
+                                        .orElseThrow(),
+                                1),
+                RegisterKey.like("p", "removed"), StoredRegister.of(CountingRule.tap(first, false, later), 7));
+        CommitDraft draft = draft(1);
+        written.forEach(draft::put);
+        PnVector columns = PnVector.EMPTY;
+        for (int kind = Register.KINDS - 1; kind >= 0; kind--) {
+            draft.column(POST, A.forKind(kind), new PnCounter(kind + 1, 0));
+            columns = columns.with(A.forKind(kind), new PnCounter(kind + 1, 0));
+        }
+        draft.commit();
+
+        store = reopen(store);
+
+        assertThat(registers(1)).isEqualTo(written);
+        assertThat(store.shard(1).columns(POST)).isEqualTo(columns);
+        assertThat(columns(1)).isEqualTo(Map.of(POST, columns));
     }
 
     private static List<String> members(List<ShardReader.PresentMember> found) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
@@ -13,6 +16,7 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
@@ -52,6 +56,7 @@ class GoldenWireTest {
     private static final ReplicaId B = ReplicaId.of("us", "us-1", "x9");
     private static final long MICROS = 1_800_000_000_000_000L;
     private static final RegisterKey KEY = RegisterKey.like("post", "user");
+    private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, "post"), "c1");
     private static final ExpectedText RECORDS = ExpectedText.of("golden/records.txt");
     private static final ExpectedText FRAMES = ExpectedText.of("golden/frames.txt");
 
@@ -116,6 +121,39 @@ class GoldenWireTest {
     }
 
     private static Map<String, StoredRecord> records() {
+        Map<String, StoredRecord> records = recordsOfLikes();
+        RecordBuilder kinds = new RecordBuilder(A);
+        kinds.tap(KEY, register(5, true, Credits.of(B, 1).plus(A, -1).plus(A.forKind(31), 1)), false);
+        kinds.kindChange(KEY, 31, 1);
+        kinds.tap(COMMENT, comment(), true);
+        kinds.kindChange(COMMENT, 1, 1);
+        kinds.tap(new RegisterKey(COMMENT.subject(), "gone"), finalTombstone(), false);
+        records.put(
+                "version 2: a changed reaction, a comment, a final tombstone",
+                kinds.seal(4, 3, time(7), columnsOfKinds()));
+        return records;
+    }
+
+    private static Register comment() {
+        return new Comment(Status.VISIBLE, "ann", "Schön")
+                .add(time(0))
+                .apply(Register.NEVER, new Stamp(time(6), A))
+                .orElseThrow();
+    }
+
+    private static Register finalTombstone() {
+        return new Register(new Stamp(time(7), A), false, Credits.NONE, time(7), Body.ERASED);
+    }
+
+    private static NavigableMap<Subject, PnVector> columnsOfKinds() {
+        return new TreeMap<>(Map.of(
+                KEY.subject(),
+                PnVector.of(A, new PnCounter(1, 2)).with(A.forKind(31), new PnCounter(300, 0)),
+                COMMENT.subject(),
+                PnVector.of(A.forKind(1), new PnCounter(1, 0))));
+    }
+
+    private static Map<String, StoredRecord> recordsOfLikes() {
         Map<String, StoredRecord> records = new LinkedHashMap<>();
         RecordBuilder like = new RecordBuilder(A);
         like.tap(KEY, register(0, true, Credits.of(A, 1)), true);
@@ -158,12 +196,19 @@ class GoldenWireTest {
                         .append(tap.register().stamp())
                         .append(' ')
                         .append(tap.register().credits())
+                        .append(
+                                tap.register().body().isNone()
+                                        ? ""
+                                        : " with " + tap.register().body())
                         .append(tap.changed() ? "\n" : " refresh\n"));
         read.columns()
-                .forEach((subject, column) -> text.append("  column ")
+                .forEach((subject, owned) -> owned.forEach((id, column) -> text.append("  column ")
                         .append(subject.relation() + ":" + subject.id())
-                        .append(" +" + column.column(A).positive() + " -"
-                                + column.column(A).negative() + "\n"));
+                        .append(id.kind() == 0 ? "" : " of kind " + id.kind())
+                        .append(" +" + column.positive() + " -" + column.negative() + "\n")));
+        read.kindChanges()
+                .forEach(change -> text.append(
+                        "  kind " + change.kind() + " of " + describe(change.key()) + " by " + change.delta() + "\n"));
         read.corrections()
                 .forEach(correction -> text.append("  correction ")
                         .append(describe(correction.key()))
@@ -225,7 +270,8 @@ class GoldenWireTest {
         frames.put("refusal", Frames.refusal(Refusal.Code.CLUSTER, "cluster 'x' (expected: 'likes')"));
         frames.put("report", Frame.newBuilder().setReport(report).build());
         frames.put(
-                "records", Frames.of(4, Message.Records.of(List.copyOf(records().values()))));
+                "records",
+                Frames.of(4, Message.Records.of(List.copyOf(recordsOfLikes().values()))));
         frames.put("pull", Frames.of(0, new Message.Pull(B, 41)));
         frames.put("ack", Frames.of(15, new Message.Ack(applied)));
         frames.put("trimmed", Frames.of(2, new Message.Trimmed(B, 42)));
@@ -241,6 +287,14 @@ class GoldenWireTest {
                 "digest", Frames.of(6, new Message.Digest(applied, List.of(ByteString.copyFromUtf8("a strong hash")))));
         frames.put("digest rows", Frames.of(6, new Message.DigestRows(63, true, true, chunk())));
         addFramesOfSiblings(frames, applied);
+        frames.put("lane with kinds", Frames.of(5, new Message.CountLane(new LogPosition(9, -3), columnsOfKinds())));
+        ChunkBuilder kinds = new ChunkBuilder();
+        columnsOfKinds().forEach(kinds::columns);
+        kinds.register(COMMENT, comment());
+        kinds.register(new RegisterKey(COMMENT.subject(), "gone"), finalTombstone());
+        frames.put(
+                "snapshot chunk with kinds and bodies",
+                Frames.of(3, new Message.SnapshotPart(-7, 2, true, kinds.build())));
         return frames;
     }
 

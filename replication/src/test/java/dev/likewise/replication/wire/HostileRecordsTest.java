@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.google.protobuf.ByteString;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.laws.Garble;
 import dev.likewise.crdt.laws.Property;
@@ -93,7 +95,7 @@ class HostileRecordsTest {
 
     private static List<Case> cases() {
         return List.of(
-                new Case("a later version", like().setVersion(2)),
+                new Case("a later version", like().setVersion(3)),
                 new Case("no version", like().setVersion(0)),
                 new Case("a negative time", like().setCommittedAt(-1)),
                 new Case("an empty member", like().setEdgeMembers(0, "")),
@@ -109,7 +111,7 @@ class HostileRecordsTest {
                 new Case("microseconds that pass the largest number", overflowing()),
                 new Case("a counter beyond the largest", like().addEdgeCounters(2048)),
                 new Case("a negative counter", like().addEdgeCounters(-1)),
-                new Case("a flag that is not known", like().addEdgeFlags(8)),
+                new Case("a flag that is not known", like().addEdgeFlags(16)),
                 new Case("negative flags", like().addEdgeFlags(-1)),
                 new Case("more flags than edges", like().addEdgeFlags(0).addEdgeFlags(0)),
                 new Case("credits that are missing", like().addEdgeFlags(4)),
@@ -137,6 +139,30 @@ class HostileRecordsTest {
                         "two columns of one subject",
                         column(1, 0).addColumnPositives(2).addColumnNegatives(0)),
                 new Case("a subject twice, with a column each", twiceTheSubject()),
+                new Case("a body that is missing", like().addEdgeFlags(Columnar.BODY)),
+                new Case("a body of no register", withBody(1, 1).clearEdgeFlags()),
+                new Case("a body without a rank", withBody(1, 1).clearBodyRanks()),
+                new Case("a body that is too large", withBody(1, Body.BYTES_MAX + 1)),
+                new Case("a negative rank", withBody(-1, 1)),
+                new Case(
+                        "a tombstone with bytes",
+                        withBody(Body.FINAL, 1).setEdgeFlags(0, Columnar.ABSENT | Columnar.BODY)),
+                new Case(
+                        "credits that count two kinds",
+                        credited(1, 0, 2)
+                                .addReplicas("b/n/1#1")
+                                .addCreditEdges(0)
+                                .addCreditReplicas(2)
+                                .addCreditAmounts(-1)),
+                new Case("a credit of a kind beyond the largest", like().addReplicas("b/n/1#32")),
+                new Case("a column of a kind beyond the largest", column(1, 0).addColumnKinds(32)),
+                new Case("a column of a negative kind", column(1, 0).addColumnKinds(-1)),
+                new Case("a change of kind 0", kindChange(0, 1)),
+                new Case("a change of a kind beyond the largest", kindChange(32, 1)),
+                new Case("a kind that changes by zero", kindChange(1, 0)),
+                new Case(
+                        "a change of a kind without its subject",
+                        kindChange(1, 1).clearKindSubjects()),
                 new Case("a correction by zero", corrected(0)),
                 new Case("a correction without a delta", like().addCorrectionMembers("u")));
     }
@@ -147,6 +173,14 @@ class HostileRecordsTest {
                 .addSubjectIds("p")
                 .addEdgeMembers("u")
                 .addEdgeMicros(1);
+    }
+
+    private static LogRecord.Builder withBody(long rank, int bytes) {
+        return like().addEdgeFlags(Columnar.BODY).addBodyRanks(rank).addBodyBytes(ByteString.copyFrom(new byte[bytes]));
+    }
+
+    private static LogRecord.Builder kindChange(int kind, int delta) {
+        return like().addKindMembers("u").addKindSubjects(0).addKindKinds(kind).addKindDeltas(delta);
     }
 
     private static LogRecord.Builder overflowing() {
@@ -199,6 +233,9 @@ class HostileRecordsTest {
                     read(crowded(RecordBuilder.CREDITS_MAX));
                     read(column(Long.MAX_VALUE, Long.MAX_VALUE));
                     read(corrected(Integer.MIN_VALUE));
+                    read(withBody(Body.FINAL, Body.BYTES_MAX));
+                    read(kindChange(31, -1));
+                    read(column(1, 0).addColumnKinds(31));
                 })
                 .doesNotThrowAnyException();
     }

@@ -37,9 +37,17 @@ final class RandomRecords {
         }
         NavigableMap<Subject, PnVector> columns = new TreeMap<>();
         random.some(keys).forEach(key -> columns.put(key.subject(), PnVector.of(origin, Values.COLUMN.draw(random))));
+        List<DecodedRecord.KindChange> kindChanges = new ArrayList<>();
+        for (int n = random.coin() ? 0 : random.below(10); n > 0; n--) {
+            RegisterKey key = random.pick(keys);
+            int kind = random.pick(Values.KINDS);
+            kindChanges.add(new DecodedRecord.KindChange(key, kind, random.pick(List.of(1, -1, Integer.MIN_VALUE))));
+            columns.merge(
+                    key.subject(), PnVector.of(origin.forKind(kind), Values.COLUMN.draw(random)), PnVector::merge);
+        }
         columns.values().removeIf(PnVector::isEmpty);
         DecodedRecord content =
-                new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of(), List.of());
+                new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of(), kindChanges);
         return sealed(origin, content, Math.max(1, Values.NATURAL.draw(random)), random.anyLong());
     }
 
@@ -53,6 +61,7 @@ final class RandomRecords {
         RecordBuilder builder = new RecordBuilder(origin);
         content.taps().forEach(tap -> builder.tap(tap.key(), tap.register(), tap.changed()));
         content.corrections().forEach(correction -> builder.correction(correction.key(), correction.delta()));
+        content.kindChanges().forEach(change -> builder.kindChange(change.key(), change.kind(), change.delta()));
         return builder;
     }
 
@@ -61,6 +70,6 @@ final class RandomRecords {
         HybridTimestamp time = Values.TIME.draw(random);
         boolean repeated = any.present() && random.coin();
         HybridTimestamp since = repeated ? new HybridTimestamp(time.packed() >>> 1) : time;
-        return new Register(new Stamp(time, origin), any.present(), any.credits(), since);
+        return new Register(new Stamp(time, origin), any.present(), any.credits(), since, any.body());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.UnknownFieldSet;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
@@ -128,6 +129,25 @@ class RecordRoundTripTest {
         assertThat(Chain.next(0, relayed, Long.BYTES)).isEqualTo(stored.chain());
         assertThat(RecordReader.read(new StoredRecord(A, 1, relayed)).taps()).hasSize(1);
         assertThat(Arrays.copyOfRange(relayed, Long.BYTES, relayed.length)).isEqualTo(body);
+    }
+
+    /** A node of an older version must read all likes, and must refuse all that it would count wrongly. */
+    @Test
+    void onlyARecordWithAKindOrABodyHasTheSecondVersion() throws Exception {
+        Register like = register(1, true, Credits.of(A, 1));
+
+        assertThat(version(like)).isEqualTo(1);
+        assertThat(version(register(1, true, Credits.of(A.forKind(1), 1)))).isEqualTo(2);
+        assertThat(version(new Register(like.stamp(), true, like.credits(), like.since(), Body.ERASED)))
+                .isEqualTo(2);
+    }
+
+    private static int version(Register register) throws Exception {
+        RecordBuilder builder = new RecordBuilder(A);
+        builder.tap(RegisterKey.like("p", "u"), register, false);
+        byte[] bytes = builder.seal(1, 0, HybridTimestamp.ZERO, Map.of()).bytes();
+        return LogRecord.parseFrom(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length))
+                .getVersion();
     }
 
     private static Register register(long micros, boolean present, Credits credits) {

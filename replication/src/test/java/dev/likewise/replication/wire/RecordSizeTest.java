@@ -2,8 +2,11 @@ package dev.likewise.replication.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
@@ -12,13 +15,16 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.Message;
+import dev.likewise.replication.replica.ReplicaSettings.CountLaneSettings;
 import dev.likewise.replication.store.StoredRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How many bytes a like takes on a link, frame and its length included, and how large a record can get. */
@@ -97,5 +103,54 @@ class RecordSizeTest {
         int estimated = builder.bytes();
         assertThat(builder.seal(1, 0, HybridTimestamp.ZERO, Map.of()).bytes().length)
                 .isLessThanOrEqualTo(estimated);
+    }
+
+    @Test
+    void theLargestBodyWithAllCreditsAndAllKindsFitsTheRoomForOneRow() {
+        String id = "x".repeat(Ids.MAX_BYTES);
+        RegisterKey key = new RegisterKey(new Subject(255, id), id);
+        Credits credits = Credits.NONE;
+        for (int i = 0; i < RecordBuilder.CREDITS_MAX; i++) {
+            ReplicaId replica = ReplicaId.of("r".repeat(32), "n".repeat(32), String.format(Locale.ROOT, "%032d", i));
+            credits = credits.plus(
+                    replica.forKind(31), i % 2 == 0 ? Credits.MAX_AMOUNT : -Credits.MAX_AMOUNT + (i == 1 ? 1 : 0));
+        }
+        Stamp stamp = new Stamp(new HybridTimestamp(Long.MAX_VALUE), A);
+        RecordBuilder builder = new RecordBuilder(A);
+
+        builder.tap(
+                key,
+                new Register(stamp, true, credits, HybridTimestamp.ZERO, Body.of(Body.FINAL, new byte[Body.BYTES_MAX])),
+                true);
+        builder.correction(key, Integer.MIN_VALUE);
+        IntStream.range(1, Register.KINDS).forEach(kind -> builder.kindChange(key, kind, Integer.MIN_VALUE));
+
+        int estimated = builder.bytes();
+        // A receipt has up to 300 bytes.
+        assertThat(estimated + 1_000).isLessThanOrEqualTo(RecordBuilder.ROW_BYTES_MAX);
+        assertThat(builder.seal(1, 0, stamp.time(), Map.of(key.subject(), allKinds()))
+                        .bytes()
+                        .length)
+                .isLessThanOrEqualTo(estimated);
+    }
+
+    /** A link takes frames of up to 8 MiB. */
+    @Test
+    void theLargestFrameOfTheCountLaneStaysBelowTwoMebibytes() {
+        NavigableMap<Subject, PnVector> columns = new TreeMap<>();
+        PnVector all = allKinds();
+        for (int i = 0; i < CountLaneSettings.STANDARD.frameSubjects(); i++) {
+            columns.put(new Subject(255, String.format(Locale.ROOT, "%0128d", i)), all);
+        }
+
+        assertThat(Frames.of(0, new Message.CountLane(new LogPosition(1, 1), columns))
+                        .getSerializedSize())
+                .isLessThan(2 << 20);
+    }
+
+    private static PnVector allKinds() {
+        return IntStream.range(0, Register.KINDS)
+                .mapToObj(kind -> PnVector.of(A.forKind(kind), new PnCounter(Long.MAX_VALUE, Long.MAX_VALUE)))
+                .reduce(PnVector.EMPTY, PnVector::merge);
     }
 }

@@ -16,13 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** The log of each origin in each shard, as the origin's own disk holds it. The laws judge by it. */
 final class History {
-    private static final Set<FeedEvent.Type> LIKE_EVENTS =
-            Set.of(FeedEvent.Type.LIKE_CREATED, FeedEvent.Type.LIKE_REMOVED, FeedEvent.Type.COUNT_CORRECTED);
 
     /** A record and its content. */
     record Entry(StoredRecord record, DecodedRecord decoded) {}
@@ -102,10 +99,8 @@ final class History {
             entries.add(entry);
             for (FeedEvent event : FeedEvent.allOf(shard, entry.record(), entry.decoded())) {
                 events.add(event);
-                if (LIKE_EVENTS.contains(event.type())) {
-                    sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
-                    sumsByKey.merge(event.key(), event.delta(), Integer::sum);
-                }
+                sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
+                sumsByKey.merge(event.key(), event.delta(), Integer::sum);
             }
             for (DecodedRecord.KindChange change : entry.decoded().kindChanges()) {
                 kindSums.computeIfAbsent(change.key().subject(), first -> new HashMap<>())

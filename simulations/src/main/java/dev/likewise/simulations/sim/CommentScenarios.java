@@ -7,6 +7,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.Deed.Verb;
 import java.util.List;
@@ -44,7 +45,12 @@ final class CommentScenarios {
                     "deletion-on-a-retired-disk",
                     "only a retired replica has a deletion, and the others have a newer edit; the node starts over",
                     Plan.calm(3),
-                    CommentScenarios::recoveredDeletion));
+                    CommentScenarios::recoveredDeletion),
+            Scenario.ofDisasters(
+                    "edit-on-a-disk-from-before-the-purge",
+                    "a known limit: an old disk takes an edit of a purged comment; the comment is back until it is removed again",
+                    Scenarios.purged(3),
+                    CommentScenarios::editOnOldDisk));
 
     private CommentScenarios() {}
 
@@ -104,6 +110,23 @@ final class CommentScenarios {
         cluster.converge();
         cluster.require("the deletion was recovered", cluster.counter(Counter.RECOVERED) == 1);
         requireDeleted(cluster);
+    }
+
+    private static void editOnOldDisk(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, COMMENT);
+        MemoryNodeStore disk = cluster.copyOfDisk(2);
+        act(cluster, 0, Verb.REMOVE, COMMENT);
+        cluster.await("all nodes purge the tombstone", LIMIT_MILLIS, () -> cluster.counter(Counter.PURGES) == 3);
+        cluster.isolate(2);
+        cluster.rollBack(2, disk);
+        act(cluster, 2, Verb.EDIT, COMMENT);
+        cluster.healLinks();
+        cluster.run(5_000);
+        cluster.require("the node has started over", cluster.counter(Counter.STARTED_OVER) == 1);
+        requireCounts(cluster, COMMENT.subject(), Status.VISIBLE.kind(), 1);
+        act(cluster, 0, Verb.REMOVE, COMMENT);
+        cluster.converge();
+        requireCounts(cluster, COMMENT.subject(), Status.VISIBLE.kind(), 0);
     }
 
     private static Deed deed(Verb verb) {

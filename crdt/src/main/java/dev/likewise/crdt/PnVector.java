@@ -140,6 +140,16 @@ public final class PnVector {
         return Math.max(0, raw(kind));
     }
 
+    /** Whether a column counts a kind other than 0. */
+    public boolean hasKinds() {
+        for (ReplicaId replica : replicas) {
+            if (replica.kind() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The columns that one replica moves: one for each kind that it has counted. */
     public PnVector ownedBy(ReplicaId owner) {
         PnVector owned = EMPTY;

@@ -25,8 +25,21 @@ public record Session(List<Tap> taps) {
      * @param postHash the {@link SubjectHash} of the post
      * @param time of the version that the tap wrote
      * @param liked whether the user likes the post after the tap
+     * @param reaction the kind of the like after the tap; 0 without a like
      */
-    public record Tap(long postHash, HybridTimestamp time, boolean liked) {}
+    public record Tap(long postHash, HybridTimestamp time, boolean liked, int reaction) {
+        /** A plain like, or an unlike. */
+        public Tap(long postHash, HybridTimestamp time, boolean liked) {
+            this(postHash, time, liked, 0);
+        }
+
+        public Tap {
+            if (reaction < 0 || reaction >= Register.KINDS) {
+                throw new IllegalArgumentException(
+                        "reaction: " + reaction + " (expected: below " + Register.KINDS + ")");
+            }
+        }
+    }
 
     public Session {
         taps = List.copyOf(taps);
@@ -69,8 +82,12 @@ public record Session(List<Tap> taps) {
      * @param liked whether the user likes the post
      * @param bySession whether the session is newer than the register
      * @param delta how the session's tap will change the count when it arrives: −1, 0 or 1
+     * @param reaction the kind of the like; 0 without a like
      */
-    public record SessionOverlay(boolean liked, boolean bySession, int delta) {
+    public record SessionOverlay(boolean liked, boolean bySession, int delta, int reaction) {
+        /** No like. */
+        public static final SessionOverlay NONE = new SessionOverlay(false, false, 0, 0);
+
         /** See {@link #of(Register, Session.Tap)}. */
         public static SessionOverlay of(StoredRegister stored, Session.Tap tap) {
             return of(stored.register(), tap);
@@ -80,9 +97,9 @@ public record Session(List<Tap> taps) {
         public static SessionOverlay of(Register register, Session.Tap tap) {
             boolean present = register.present();
             if (tap == null || tap.time().compareTo(register.stamp().time()) <= 0) {
-                return new SessionOverlay(present, false, 0);
+                return new SessionOverlay(present, false, 0, register.kind());
             }
-            return new SessionOverlay(tap.liked(), true, (tap.liked() ? 1 : 0) - (present ? 1 : 0));
+            return new SessionOverlay(tap.liked(), true, (tap.liked() ? 1 : 0) - (present ? 1 : 0), tap.reaction());
         }
     }
 }

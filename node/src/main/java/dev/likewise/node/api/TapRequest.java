@@ -1,5 +1,8 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
@@ -22,6 +25,7 @@ import java.util.Optional;
  * @param age how old the tap is
  * @param receiptKey the hashed idempotency key; empty if the answer is not kept
  * @param fence bounds the stamp of a tap that was forwarded
+ * @param reaction the kind that the like must have; {@link #NO_REACTION} if the like keeps its kind
  */
 public record TapRequest(
         RegisterKey key,
@@ -30,7 +34,11 @@ public record TapRequest(
         Session.Tap lastTap,
         Age age,
         Optional<ReceiptKey> receiptKey,
-        Fence fence) {
+        Fence fence,
+        int reaction) {
+    /** A like without a reaction. */
+    public static final int NO_REACTION = -1;
+
     /** A tap that has not been forwarded. */
     public TapRequest(
             RegisterKey key,
@@ -39,7 +47,7 @@ public record TapRequest(
             Session.Tap lastTap,
             Age age,
             Optional<ReceiptKey> receiptKey) {
-        this(key, like, strict, lastTap, age, receiptKey, Fence.NONE);
+        this(key, like, strict, lastTap, age, receiptKey, Fence.NONE, NO_REACTION);
     }
 
     /**
@@ -64,7 +72,26 @@ public record TapRequest(
 
     /** This tap with another fence. */
     public TapRequest within(Fence other) {
-        return new TapRequest(key, like, strict, lastTap, age, receiptKey, other);
+        return new TapRequest(key, like, strict, lastTap, age, receiptKey, other, reaction);
+    }
+
+    /** This tap with a reaction, or with {@link #NO_REACTION}. */
+    public TapRequest reacting(int kind) {
+        return new TapRequest(key, like, strict, lastTap, age, receiptKey, fence, kind);
+    }
+
+    /**
+     * What a like does beside making its register present. Without a reaction it keeps the one that the user sees,
+     * and only the session may know that one.
+     */
+    Optional<Change> change() {
+        if (!like || (reaction == NO_REACTION && lastTap == null)) {
+            return Optional.empty();
+        }
+        return Optional.of((old, stamp) -> {
+            int kind = reaction == NO_REACTION ? SessionOverlay.of(old, lastTap).reaction() : reaction;
+            return CountingRule.put(kind, Body.NONE).apply(old, stamp);
+        });
     }
 
     public String user() {
@@ -80,7 +107,8 @@ public record TapRequest(
      * older than the first try.
      */
     public long fingerprint() {
-        return SubjectHash.of((like ? "like " : strict ? "strict unlike " : "unlike ") + post());
+        String liking = reaction == NO_REACTION ? "like " : "react " + reaction + " ";
+        return SubjectHash.of((like ? liking : strict ? "strict unlike " : "unlike ") + post());
     }
 
     /**
@@ -100,7 +128,10 @@ public record TapRequest(
         if (strict && !before.liked()) {
             return TapOutcome.NOT_LIKED;
         }
-        TapOutcome.Kind kind = before.liked() == like ? TapOutcome.Kind.UNCHANGED : TapOutcome.Kind.CHANGED;
+        boolean reacted = like && before.reaction() != result.register().kind();
+        TapOutcome.Kind kind = before.liked() != like
+                ? TapOutcome.Kind.CHANGED
+                : reacted ? TapOutcome.Kind.REACTED : TapOutcome.Kind.UNCHANGED;
         return new TapOutcome(kind, like, result.register().stamp(), columns.count());
     }
 

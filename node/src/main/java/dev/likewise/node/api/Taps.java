@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
@@ -59,13 +60,19 @@ public interface Taps {
         private final TapRequest request;
 
         protected PendingTap(TapRequest request) {
+            this(request, request.change());
+        }
+
+        /** @param change makes the register, if there is one */
+        protected PendingTap(TapRequest request, Optional<Change> change) {
             super(
                     request.key(),
                     request.like(),
                     request.lastTap() == null
                             ? HybridTimestamp.ZERO
                             : request.lastTap().time(),
-                    request.age().micros());
+                    request.age().micros(),
+                    change);
             this.request = request;
         }
 

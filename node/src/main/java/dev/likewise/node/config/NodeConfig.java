@@ -45,7 +45,7 @@ public final class NodeConfig {
         ITEMS.forEach((name, item) -> values.put(name, read(item, given.get(name))));
         if (values.get("auth").get(0).toString().contains("none")) {
             // No rate limits by default: development and load tests have one user and one address.
-            Stream.of("rate-user", "rate-address", "rate-visitors")
+            Stream.of("rate-user", "rate-address", "rate-visitors", "rate-comments", "rate-comments-address")
                     .filter(name -> !given.containsKey(name))
                     .forEach(name -> values.put(name, List.of(0)));
         }
@@ -196,6 +196,10 @@ public final class NodeConfig {
         require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
         checkVisitors();
+        List<String> reactions = settings.comments().reactionNames();
+        require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
+        require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
+        require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
         loopback(settings.node().http(), "http", !settings.access().believesNames(), "auth jwt or auth visitor");
         loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
         loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");

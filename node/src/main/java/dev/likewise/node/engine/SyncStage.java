@@ -1,5 +1,7 @@
 package dev.likewise.node.engine;
 
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.StoreRecovery.Generation;
@@ -194,8 +196,11 @@ final class SyncStage implements Runnable, Effects {
     }
 
     private void tellOwner(RegisterWrite register) {
-        boolean present = register.after().register().present();
-        if (present != register.before().register().present()) {
+        Register before = register.before().register();
+        Register after = register.after().register();
+        boolean present = after.present();
+        boolean judged = register.key().subject().relation() == Relation.COMMENT && before.kind() != after.kind();
+        if (present != before.present() || judged) {
             watch.changed(register.key(), present);
         }
     }

@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.config.Settings.VisitorSettings;
@@ -32,6 +33,7 @@ import java.util.regex.Pattern;
  * @param batchesMax the most batches that run at once; more get 503 before their body is read
  * @param followersMax the most clients that follow the events at once; more get 503
  * @param drainMillis how long running requests may take when the node stops
+ * @param comments reactions, comments and the filter
  * @param insecure whether a port without authentication may listen on an address other than loopback
  */
 public record HttpSettings(
@@ -51,6 +53,7 @@ public record HttpSettings(
         long drainMillis,
         AuthSettings auth,
         RateSettings rates,
+        CommentSettings comments,
         boolean insecure) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}");
     private static final int THREADS_MAX = 256;
@@ -99,6 +102,7 @@ public record HttpSettings(
                 10_000,
                 AuthSettings.NONE,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 false);
     }
 
@@ -155,6 +159,7 @@ public record HttpSettings(
                         RATE_BUCKETS_MAX,
                         visitors.perHour(),
                         visitors.burst()),
+                config.settings().comments(),
                 access.insecure());
     }
 

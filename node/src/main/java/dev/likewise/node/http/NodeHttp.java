@@ -1,12 +1,15 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.EventLog;
+import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
+import dev.likewise.node.http.comments.CommentsApi;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.events.EventsRoute;
+import dev.likewise.node.http.likes.Filter;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -52,6 +55,8 @@ public final class NodeHttp implements AutoCloseable {
     private final RateLimits rates;
     private final LiveHub live;
     private final EventHub events;
+    private final CommentsApi comments;
+    private final CountWatch watch;
     private final HttpServer publicPort;
     private final HttpServer adminPort;
     private final long drainMillis;
@@ -63,6 +68,8 @@ public final class NodeHttp implements AutoCloseable {
             RateLimits rates,
             LiveHub live,
             EventHub events,
+            CommentsApi comments,
+            CountWatch watch,
             HttpServer publicPort,
             HttpServer adminPort,
             long drainMillis) {
@@ -72,6 +79,8 @@ public final class NodeHttp implements AutoCloseable {
         this.rates = rates;
         this.live = live;
         this.events = events;
+        this.comments = comments;
+        this.watch = watch;
         this.publicPort = publicPort;
         this.adminPort = adminPort;
         this.drainMillis = drainMillis;
@@ -106,12 +115,14 @@ public final class NodeHttp implements AutoCloseable {
             HttpSettings settings, HttpBackend backend, Optional<Neighbours> neighbours, LongSupplier nanos)
             throws IOException {
         HttpCounters counters = backend.observed().counters();
+        Filter.requireToken(settings.comments());
         Auth auth = Auth.start(settings.auth(), backend.clock(), counters);
         EventLoops loops = new EventLoops(settings.eventLoops());
         ReadPool pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
-        RateLimits rates = new RateLimits(settings.rates(), nanos);
+        RateLimits rates = new RateLimits(settings.rates(), settings.comments(), nanos);
         Services likes =
-                Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool);
+                Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool, settings.comments());
+        CommentsApi comments = new CommentsApi(backend, likes, rates, settings.comments());
         LiveHub hub = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
         if (settings.auth().visitors().isPresent() && settings.corsOrigins().isEmpty()) {
@@ -131,7 +142,7 @@ public final class NodeHttp implements AutoCloseable {
                     settings.admin(),
                     settings.adminTls(),
                     new Dispatcher(
-                            new Router(with(adminRoutes(backend, pool), Console.OPERATOR.routes())),
+                            new Router(with(adminRoutes(backend, pool, comments), Console.OPERATOR.routes())),
                             adminGate,
                             Identification.NONE,
                             Cors.NONE,
@@ -148,7 +159,14 @@ public final class NodeHttp implements AutoCloseable {
                     new Dispatcher(
                             new Router(with(
                                     publicRoutes(
-                                            LikesApi.routes(likes, rates, cors, settings.batchesMax()),
+                                            with(
+                                                    LikesApi.routes(
+                                                            likes,
+                                                            rates,
+                                                            cors,
+                                                            settings.batchesMax(),
+                                                            comments.previews()),
+                                                    comments.routes()),
                                             likes,
                                             live,
                                             events,
@@ -163,15 +181,19 @@ public final class NodeHttp implements AutoCloseable {
                     settings,
                     backend);
             backend.siblings().serveWith(new Forwarding(likes.taps(), rates, open)::serve);
-            backend.reads().watch(hub);
+            CountWatch watch = hub.and(comments.start());
+            backend.reads().watch(watch);
             hub.start();
             events.start();
-            return new NodeHttp(loops, pool, auth, rates, hub, events, open, admin, settings.drainMillis());
+            return new NodeHttp(
+                    loops, pool, auth, rates, hub, events, comments, watch, open, admin, settings.drainMillis());
         } catch (IOException | RuntimeException e) {
             if (admin != null) {
                 admin.close();
             }
             hub.close();
+            comments.close();
+            likes.filter().close();
             events.close();
             auth.close();
             pool.close();
@@ -187,6 +209,7 @@ public final class NodeHttp implements AutoCloseable {
      */
     public static void requireKeys(HttpSettings settings) throws IOException {
         Auth.requireReadable(settings.auth());
+        Filter.requireToken(settings.comments());
         for (Optional<TlsFiles> tls : List.of(settings.tls(), settings.adminTls())) {
             if (tls.isPresent()) {
                 TlsKeyPair.read(tls.get());
@@ -242,10 +265,15 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /** The admin port's table. */
-    static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool) {
-        List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, pool));
+    static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool, CommentsApi comments) {
+        List<RouteSpec> routes = with(AdminApi.routes(backend, pool), comments.adminRoutes());
         routes.add(StaticResource.OPEN_API);
         return routes;
+    }
+
+    /** All that must hear of changed counts. */
+    public CountWatch watch() {
+        return watch;
     }
 
     public LiveHub live() {
@@ -326,6 +354,8 @@ public final class NodeHttp implements AutoCloseable {
         publicPort.close();
         adminPort.close();
         live.close();
+        comments.close();
+        live.services().filter().close();
         events.close();
         auth.close();
         pool.close();

@@ -5,6 +5,8 @@ import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
+import dev.likewise.node.http.server.HttpCounters.CommentEvent;
+import dev.likewise.node.http.server.HttpCounters.FilterOutcome;
 import dev.likewise.node.http.server.HttpCounters.LiveCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
@@ -75,6 +77,16 @@ final class TrafficMetrics {
                 out.counter("likewise_visitors_total", "What happened to visitors without accounts, by event.");
         for (VisitorEvent event : VisitorEvent.values()) {
             visitors.is(counters.visitors().get(event), "event", event.label());
+        }
+        MetricWriter.Counter comments =
+                out.counter("likewise_comments_total", "What happened to comments on this node, by event.");
+        for (CommentEvent event : CommentEvent.values()) {
+            comments.is(counters.comments().get(event), "event", event.label());
+        }
+        MetricWriter.Counter filter = out.counter(
+                "likewise_filter_calls_total", "Calls of the filter hook, by verdict; late if none came in time.");
+        for (FilterOutcome outcome : FilterOutcome.values()) {
+            filter.is(counters.filter().get(outcome), "verdict", outcome.label());
         }
     }
 

@@ -58,7 +58,7 @@ public final class RedisServer implements AutoCloseable {
             close();
             throw new ListenException("redis", address, bound.cause());
         }
-        reads.watch(beside.live().and(publisher));
+        reads.watch(beside.watch().and(publisher));
     }
 
     private void accept(SocketChannel channel) {

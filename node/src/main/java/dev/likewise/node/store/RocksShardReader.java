@@ -403,7 +403,7 @@ final class RocksShardReader implements ShardReader {
     }
 
     /**
-     * Knows which subjects may have registers in the relations that hide counts. Few users set them, but every count
+     * Knows which subjects may have registers in the relations of settings. Few users set them, but every count
      * read checks them. A bitmap by hash answers "none" without a lookup. A shared bit or a purged register causes a
      * needless lookup: with a million subjects, in one read of eight. Unlike the {@link RegisterFilter}, the bitmap is
      * complete when the store opens, and likes do not fill it.
@@ -411,7 +411,7 @@ final class RocksShardReader implements ShardReader {
      * <p>Safe for all threads: a thread that sees a commit also sees the bits of its subjects.
      */
     static final class SparseRelations {
-        private static final int[] RELATIONS = {Relation.HIDES_COUNT, Relation.HIDES_COUNTS};
+        private static final int[] RELATIONS = {Relation.HIDES_COUNT, Relation.HIDES_COUNTS, Relation.COMMENT_SETTINGS};
 
         /** 1 MiB. */
         private static final int BITS = 1 << 23;

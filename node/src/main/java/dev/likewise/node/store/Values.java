@@ -45,7 +45,11 @@ final class Values {
     private static final int RECEIPT_VERSION = 1;
     /** The index of a kind is its number on disk. */
     private static final List<TapOutcome.Kind> KINDS = List.of(
-            TapOutcome.Kind.CHANGED, TapOutcome.Kind.UNCHANGED, TapOutcome.Kind.SUPERSEDED, TapOutcome.Kind.NOT_LIKED);
+            TapOutcome.Kind.CHANGED,
+            TapOutcome.Kind.UNCHANGED,
+            TapOutcome.Kind.SUPERSEDED,
+            TapOutcome.Kind.NOT_LIKED,
+            TapOutcome.Kind.REACTED);
 
     private static final int LIKED = 1;
     private static final int HAS_VERSION = 2;

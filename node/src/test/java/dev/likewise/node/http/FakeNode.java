@@ -159,19 +159,30 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             }
             time = old.stamp().time().next();
         }
-        int weight = tap.dated().map(Input.Dated::weight).orElse(tap.present() ? 1 : 0);
-        int d = weight - old.weight();
-        Register register = CountingRule.tap(old, weight, time, new Stamp(time, SELF));
+        Stamp stamp = new Stamp(time, SELF);
+        Optional<Register> made = tap.dated().isPresent()
+                ? tap.dated()
+                        .map(dated ->
+                                CountingRule.tap(old, dated.weight(), dated.kind(), dated.body(), stamp.time(), stamp))
+                : tap.apply(old, stamp);
+        if (made.isEmpty()) {
+            return new TapResult(TapResult.Kind.SUPERSEDED, old, old, before);
+        }
+        Register register = made.get();
+        int d = register.weight() - old.weight();
         registers.put(tap.key(), register);
-
         events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
-        PnVector after = before.with(SELF, before.column(SELF).plus(d));
+        PnVector after = before;
+        for (ReplicaId column : CountingRule.columns(old, register, SELF)) {
+            after = after.with(column, after.column(column).plus(CountingRule.correction(old, register, column)));
+        }
         columns.put(tap.key().subject(), after);
-        if (d != 0) {
+        boolean changed = d != 0 || old.kind() != register.kind();
+        if (d != 0 || (changed && tap.key().subject().relation() == Relation.COMMENT)) {
             watch.changed(tap.key(), tap.present());
         }
         watch.changed(tap.key().subject());
-        return new TapResult(d == 0 ? TapResult.Kind.UNCHANGED : TapResult.Kind.CHANGED, register, old, after);
+        return new TapResult(changed ? TapResult.Kind.CHANGED : TapResult.Kind.UNCHANGED, register, old, after);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
@@ -40,6 +41,7 @@ class HttpSettingsTest {
                 0,
                 AuthSettings.NONE,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 insecure);
     }
 
@@ -61,6 +63,7 @@ class HttpSettingsTest {
                 0,
                 auth,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 false);
     }
 

@@ -2,9 +2,11 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.ClaimedCredentials;
+import dev.likewise.node.http.comments.CommentsApi;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -36,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +100,7 @@ class OpenApiTest {
     }
 
     @Test
-    void everyRouteIsInTheDocumentOnItsPort() {
+    void everyRouteIsInTheDocumentOnItsPort() throws IOException {
         FakeNode node = new FakeNode();
         HttpBackend backend = new HttpBackend(
                 node,
@@ -115,17 +118,22 @@ class OpenApiTest {
                 Observed.nothing(),
                 Clock.systemUTC());
         try (ReadPool pool = new ReadPool(1, 1)) {
-            Services likes = Services.of(backend, new ClaimedCredentials(), LikersVisibility.USERS, pool);
+            Services likes = Services.of(
+                    backend, new ClaimedCredentials(), LikersVisibility.USERS, pool, CommentSettings.DEFAULT);
             RateLimits rates = new RateLimits(RateSettings.OFF, System::nanoTime);
+            CommentsApi comments = new CommentsApi(backend, likes, rates, CommentSettings.DEFAULT);
             LiveApi live = new LiveApi(new LiveHub(likes, LiveSettings.DEFAULT), rates, Cors.NONE);
             assertThat(documented(false))
                     .isEqualTo(names(NodeHttp.publicRoutes(
-                            LikesApi.routes(likes, rates, Cors.NONE, 1),
+                            Stream.concat(
+                                            LikesApi.routes(likes, rates, Cors.NONE, 1, comments.previews()).stream(),
+                                            comments.routes().stream())
+                                    .toList(),
                             likes,
                             live,
                             new EventHub(100),
                             backend.events())));
-            Set<String> admin = names(NodeHttp.adminRoutes(backend, pool));
+            Set<String> admin = names(NodeHttp.adminRoutes(backend, pool, comments));
             admin.remove("GET /openapi.yaml");
             assertThat(documented(true)).isEqualTo(admin);
         }

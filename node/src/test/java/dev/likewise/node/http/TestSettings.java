@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.limit.RateSettings;
@@ -42,6 +43,7 @@ final class TestSettings {
                 usual.drainMillis(),
                 AuthSettings.NONE,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 false);
     }
 
@@ -77,6 +79,7 @@ final class TestSettings {
                 usual.drainMillis(),
                 auth,
                 rates,
+                CommentSettings.DEFAULT,
                 false);
     }
 
@@ -100,6 +103,7 @@ final class TestSettings {
                 usual.drainMillis(),
                 AuthSettings.NONE,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 false);
     }
 
@@ -131,6 +135,7 @@ final class TestSettings {
                 10_000,
                 AuthSettings.NONE,
                 RateSettings.OFF,
+                CommentSettings.DEFAULT,
                 false);
     }
 
@@ -154,6 +159,7 @@ final class TestSettings {
                 plain.drainMillis(),
                 plain.auth(),
                 plain.rates(),
+                CommentSettings.DEFAULT,
                 false);
     }
 

@@ -26,7 +26,14 @@ public record TapOutcome(Kind kind, boolean liked, Stamp version, long count) {
         /** It came late, and a newer tap wins. */
         SUPERSEDED,
         /** It was a strict unlike without a like. */
-        NOT_LIKED
+        NOT_LIKED,
+        /** The like stays, and has another reaction now. */
+        REACTED;
+
+        /** Whether the user sees a change. */
+        public boolean isChange() {
+            return this == CHANGED || this == REACTED;
+        }
     }
 
     /** This outcome with another count. */

@@ -21,7 +21,7 @@ import java.util.List;
  */
 public final class Answers {
     /** The header that carries the session in requests and responses. */
-    static final String SESSION = "Likewise-Session";
+    public static final String SESSION = "Likewise-Session";
 
     private static final String[] VARY = {"Vary", "Authorization, X-User-Id, Likewise-Session, Accept-Encoding"};
     private static final HeaderBlock JSON = HeaderBlock.of("Content-Type", "application/json");
@@ -30,7 +30,7 @@ public final class Answers {
     static final HeaderBlock TAP = JSON.and("Cache-Control", "private, no-store");
 
     /** A user's read. */
-    static final HeaderBlock PRIVATE = TAP.and(VARY);
+    public static final HeaderBlock PRIVATE = TAP.and(VARY);
 
     /** The 304 for an anonymous read. */
     static final HeaderBlock UNCHANGED = HeaderBlock.of(
@@ -73,20 +73,20 @@ public final class Answers {
     private Answers() {}
 
     /** {@link #PUBLIC}, unless this node does not know yet how old its data is. */
-    static HeaderBlock anonymous(Freshness freshness) {
+    public static HeaderBlock anonymous(Freshness freshness) {
         return freshness.asOf().equals(Instant.EPOCH) ? UNSURE : PUBLIC;
     }
 
     /** The response to a user's read. It returns the user's session. */
-    static Response forUser(JsonBytes json, String user, Session session) {
+    public static Response forUser(JsonBytes json, String user, Session session) {
         return Response.of(HttpResponseStatus.OK, PRIVATE, json).with(SESSION, SessionToken.encode(user, session));
     }
 
     /** The members of the answer to a tap, without braces. Requests and sockets get the same members. */
-    public static JsonBytes tap(JsonBytes json, TapService.Answer answer) {
+    public static JsonBytes tap(JsonBytes json, TapService.Answer answer, Reactions reactions) {
         TapOutcome outcome = answer.outcome();
         postAndUser(json, answer.key());
-        liked(json, outcome.liked()).raw(CHANGED).bool(outcome.kind() == TapOutcome.Kind.CHANGED);
+        liked(json, outcome.liked()).raw(CHANGED).bool(outcome.kind().isChange());
         if (outcome.kind() == TapOutcome.Kind.SUPERSEDED) {
             json.raw(SUPERSEDED);
         }
@@ -96,7 +96,15 @@ public final class Answers {
                 .plain(answer.durability().label())
                 .raw('"');
         answer.current().ifPresent(liked -> json.raw(CURRENT).bool(liked));
+        answer.reactions()
+                .ifPresent(tally -> reactions.mine(answer.hidden() ? json : reactions.counts(json, tally), tally));
         return json;
+    }
+
+    /** {@code ,"as_of":…,"behind":[…]}. */
+    public static JsonBytes freshness(JsonBytes json, Freshness freshness) {
+        json.plain(",\"as_of\":").string(rfc3339(freshness.asOf()));
+        return strings(json.plain(",\"behind\":"), List.copyOf(freshness.behind()));
     }
 
     /** {@code "post":…,"user":…}. */
@@ -138,7 +146,7 @@ public final class Answers {
     }
 
     /** An array of strings. */
-    static JsonBytes strings(JsonBytes json, List<String> texts) {
+    public static JsonBytes strings(JsonBytes json, List<String> texts) {
         json.raw('[');
         for (int i = 0; i < texts.size(); i++) {
             if (i > 0) {
@@ -150,7 +158,7 @@ public final class Answers {
     }
 
     /** A time as {@code "2026-01-31T09:30:00.123Z"}, without the quotes. */
-    static String rfc3339(Instant instant) {
+    public static String rfc3339(Instant instant) {
         return RFC_3339.format(instant);
     }
 

@@ -102,7 +102,7 @@ final class BatchRoute implements Route {
         private static final long PAUSE_MILLIS = 5;
         private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
         private static final Set<String> FIELDS =
-                Set.of("user", "post", "action", "key", TapService.AGE_FIELD, TapService.TIME_FIELD);
+                Set.of("user", "post", "action", "key", Reactions.FIELD, TapService.AGE_FIELD, TapService.TIME_FIELD);
 
         /**
          * @param number from 1, as in the body
@@ -201,7 +201,8 @@ final class BatchRoute implements Route {
             TapRequest.Age age = services.taps().age(json, arrivedAfter);
             Optional<ReceiptKey> key =
                     json.has("key") ? Optional.of(TapService.receiptKey("key", json.text("key"))) : Optional.empty();
-            return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key);
+            return new TapRequest(RegisterKey.like(post, user), like, false, null, age, key)
+                    .reacting(services.reactions().kindIn(json, like));
         }
 
         /** Claims the line's key; false if the line needs no tap, because it repeats an earlier one or is rejected. */
@@ -326,7 +327,7 @@ final class BatchRoute implements Route {
             count(line, counted);
             weakest = durability == Durability.NODE ? durability : weakest;
             accepted++;
-            changed += outcome.kind() == TapOutcome.Kind.CHANGED ? 1 : 0;
+            changed += outcome.kind().isChange() ? 1 : 0;
             highest = outcome.version().isAfter(highest) ? outcome.version() : highest;
         }
 

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Counts of posts, and whether the user likes them.
@@ -39,24 +40,57 @@ final class CountRoutes {
 
     private static final String FIELD = "posts";
 
+    private static final String WITH = "with";
+    private static final List<String> EXTRAS = List.of("reactions", "comments", "shares");
+
+    /** The most posts of a call with comments. Each may need a first scan, and has up to 20 kB of text. */
+    private static final int PREVIEWS_MAX = 50;
+
     private final Services services;
+    private final MarkRoutes marks;
+    private final LikesApi.Previews previews;
     private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
 
     /** The members {@code as_of} and {@code behind}, encoded once for many answers. */
     private record FreshnessJson(Freshness freshness, String members) {}
 
-    CountRoutes(Services services) {
+    CountRoutes(Services services, MarkRoutes marks, LikesApi.Previews previews) {
         this.services = services;
+        this.marks = marks;
+        this.previews = previews;
     }
 
     /** {@code GET /v1/posts/{post}/likes}: the count of one post, and its first likers. */
     void count(Request request, Responder responder) {
         Subject post = Subject.post(request.pathId("post"));
         Session session = SessionToken.of(request, request.caller().user());
-        services.reader().run(responder, reader -> responder.respond(readCount(reader, request, post, session)));
+        Set<String> with = request.query().words(WITH, EXTRAS);
+        read(responder, with, reader -> readCount(reader, request, post, session, with));
     }
 
-    private Response readCount(LikeReader reader, Request request, Subject post, Session session) {
+    /** Only plain counts are tried on the event loop. */
+    private void read(Responder responder, Set<String> with, Function<LikeReader, Response> read) {
+        if (with.isEmpty()) {
+            services.reader().run(responder, reader -> responder.respond(read.apply(reader)));
+        } else {
+            services.respondFromDisk(responder, () -> read.apply(services.reader()));
+        }
+    }
+
+    /** Appends the members that {@code with} asks for. */
+    private void extras(JsonBytes json, Set<String> with, String post, String user, Session session) {
+        if (with.contains("reactions")) {
+            marks.reactions(json, post, user, session);
+        }
+        if (with.contains("comments")) {
+            previews.write(json, post, user, session);
+        }
+        if (with.contains("shares")) {
+            marks.shares(json, post, user);
+        }
+    }
+
+    private Response readCount(LikeReader reader, Request request, Subject post, Session session, Set<String> with) {
         Freshness freshness = services.view().freshness();
         String user = request.caller().user();
         Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
@@ -70,6 +104,7 @@ final class CountRoutes {
         if (!hidden) {
             Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
         }
+        extras(json, with, post.id(), user, session);
         if (user != null) {
             return Answers.forUser(Answers.liked(append(json, freshness), like).raw('}'), user, session);
         }
@@ -107,10 +142,16 @@ final class CountRoutes {
     private void respondPage(Request request, Responder responder, List<String> posts) {
         String user = request.caller().user();
         Session session = SessionToken.of(request, user);
-        services.reader().run(responder, reader -> responder.respond(readPage(reader, posts, user, session)));
+        Set<String> with = request.query().words(WITH, EXTRAS);
+        if (with.contains("comments") && posts.size() > PREVIEWS_MAX) {
+            throw ProblemException.field(
+                    FIELD,
+                    "posts: " + posts.size() + " of them (expected: at most " + PREVIEWS_MAX + " with comments)");
+        }
+        read(responder, with, reader -> readPage(reader, posts, user, session, with));
     }
 
-    private Response readPage(LikeReader reader, List<String> posts, String user, Session session) {
+    private Response readPage(LikeReader reader, List<String> posts, String user, Session session, Set<String> with) {
         Freshness freshness = services.view().freshness();
         List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] columns = new PnVector[posts.size()];
@@ -126,6 +167,7 @@ final class CountRoutes {
                 Answers.count(json, withOwnTap(columns[i], likes.get(i)), hidden[i]);
                 Answers.liked(json, likes.get(i));
             }
+            extras(json, with, posts.get(i), user, session);
             json.raw('}');
         }
         append(json.raw('}'), freshness).raw('}');
@@ -188,10 +230,9 @@ final class CountRoutes {
     private JsonBytes append(JsonBytes json, Freshness freshness) {
         FreshnessJson encoded = lastFreshness;
         if (encoded.freshness() != freshness) {
-            JsonBytes members = new JsonBytes(USUAL_BYTES);
-            members.plain(",\"as_of\":").string(Answers.rfc3339(freshness.asOf()));
-            Answers.strings(members.plain(",\"behind\":"), List.copyOf(freshness.behind()));
-            encoded = new FreshnessJson(freshness, members.toString());
+            encoded = new FreshnessJson(
+                    freshness,
+                    Answers.freshness(new JsonBytes(USUAL_BYTES), freshness).toString());
             lastFreshness = encoded;
         }
         return json.plain(encoded.members());

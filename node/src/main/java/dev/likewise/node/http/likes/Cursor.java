@@ -1,6 +1,7 @@
 package dev.likewise.node.http.likes;
 
 import dev.likewise.crdt.Ids;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import java.nio.BufferUnderflowException;
@@ -55,13 +56,19 @@ public final class Cursor {
         return ENCODER.encodeToString(bytes);
     }
 
+    /** {@code ,"next_cursor":…}; null without a position. */
+    public JsonBytes next(JsonBytes json, String list, Optional<byte[]> position) {
+        json.plain(",\"next_cursor\":");
+        return position.isEmpty() ? json.plain("null") : json.string(encode(list, position.get()));
+    }
+
     /**
      * The position in a request's cursor; empty for the first page.
      *
      * @param reading decodes a position; may throw IllegalArgumentException or BufferUnderflowException
      * @throws ProblemException 400 if the cursor does not belong to this list
      */
-    <T> Optional<T> of(Request request, String list, Function<ByteBuffer, T> reading) {
+    public <T> Optional<T> of(Request request, String list, Function<ByteBuffer, T> reading) {
         String text = request.query().text(PARAMETER);
         if (text == null || text.isEmpty()) {
             return Optional.empty();
@@ -75,7 +82,7 @@ public final class Cursor {
     }
 
     /** Reads the id at the end of a position. */
-    static String id(ByteBuffer position) {
+    public static String id(ByteBuffer position) {
         return Ids.check(PARAMETER, StandardCharsets.UTF_8.decode(position).toString());
     }
 
@@ -127,13 +134,18 @@ public final class Cursor {
      * @throws ProblemException 400 if {@code limit} is not in that range
      */
     public static int limit(Request request, int byDefault) {
+        return limit(request, byDefault, LIMIT_MAX);
+    }
+
+    /** As {@link #limit(Request, int)}, with a lower maximum. */
+    public static int limit(Request request, int byDefault, int max) {
         String text = request.query().text("limit");
         if (text == null) {
             return byDefault;
         }
         int limit = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
-        if (limit < 1 || limit > LIMIT_MAX) {
-            throw ProblemException.field("limit", "limit: not a page's size (expected: 1 to " + LIMIT_MAX + ")");
+        if (limit < 1 || limit > max) {
+            throw ProblemException.field("limit", "limit: not a page's size (expected: 1 to " + max + ")");
         }
         return limit;
     }

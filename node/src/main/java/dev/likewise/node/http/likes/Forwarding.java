@@ -115,7 +115,11 @@ public final class Forwarding {
                             System.nanoTime() - tap.age().readAt()));
             if (tap.lastTap() != null) {
                 sent.setSessionTime(tap.lastTap().time().packed())
-                        .setSessionLiked(tap.lastTap().liked());
+                        .setSessionLiked(tap.lastTap().liked())
+                        .setSessionReaction(tap.lastTap().reaction());
+            }
+            if (tap.reaction() != TapRequest.NO_REACTION) {
+                sent.setReaction(tap.reaction());
             }
             tap.receiptKey()
                     .ifPresent(key ->
@@ -136,7 +140,11 @@ public final class Forwarding {
                         got.getInRegion() ? Durability.REGION : Durability.NODE,
                         got.getHidden(),
                         got.getReplayed(),
-                        got.hasCurrent() ? Optional.of(got.getCurrent()) : Optional.empty()));
+                        got.hasCurrent() ? Optional.of(got.getCurrent()) : Optional.empty(),
+                        got.getReactionCountsCount() == 0
+                                ? Optional.empty()
+                                : Optional.of(
+                                        new Reactions.Tally(got.getReactionCountsList(), got.getOwnReactionsList()))));
             });
         }
 
@@ -201,7 +209,10 @@ public final class Forwarding {
         Session.Tap last = got.getSessionTime() == 0
                 ? null
                 : new Session.Tap(
-                        SubjectHash.of(post), new HybridTimestamp(got.getSessionTime()), got.getSessionLiked());
+                        SubjectHash.of(post),
+                        new HybridTimestamp(got.getSessionTime()),
+                        got.getSessionLiked(),
+                        got.getSessionReaction());
         long now = System.nanoTime();
         long readAt = now - TimeUnit.MICROSECONDS.toNanos(got.getWaitedMicros() + visit.transitMicros());
         Optional<ReceiptKey> key = got.getKeyName().isEmpty()
@@ -214,7 +225,8 @@ public final class Forwarding {
                 last,
                 new TapRequest.Age(got.getAgeMicros(), now, readAt),
                 key,
-                visit.fence());
+                visit.fence(),
+                got.hasReaction() ? got.getReaction() : TapRequest.NO_REACTION);
     }
 
     /** Sends the home's answer back to the entry node. */
@@ -232,6 +244,8 @@ public final class Forwarding {
                     .setHidden(answer.hidden())
                     .setReplayed(answer.replayed());
             answer.current().ifPresent(tap::setCurrent);
+            answer.reactions()
+                    .ifPresent(tally -> tap.addAllReactionCounts(tally.counts()).addAllOwnReactions(tally.mine()));
             visit.reply().accept(ForwardAnswer.newBuilder().setTap(tap));
         }
 

@@ -44,7 +44,7 @@ public final class KeyedLock<K> {
     }
 
     /** Does the work of a request as soon as the key is free. The response releases the key. The work may throw. */
-    void acquire(K key, Responder responder, Consumer<Responder> work) {
+    public void acquire(K key, Responder responder, Consumer<Responder> work) {
         acquire(key, release -> {
             Responder releasing = new Releasing(responder, release, new AtomicBoolean());
             releasing.guard(() -> work.accept(releasing));

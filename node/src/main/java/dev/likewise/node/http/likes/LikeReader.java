@@ -156,6 +156,16 @@ public final class LikeReader {
         return disk().members(subject, after, max);
     }
 
+    /** See {@link Reads#membersBefore}. */
+    public List<PresentMember> membersBefore(Subject subject, String before, int max) {
+        return disk().membersBefore(subject, before, max);
+    }
+
+    /** See {@link Reads#rowsOf}. */
+    public List<MemberRow> rowsOf(String member, int relation, Optional<MemberRow> after, int max) {
+        return disk().rowsOf(member, relation, after, max);
+    }
+
     /** As {@link #members}, without visitors. It jumps over all visitors at once, however many there are. */
     List<PresentMember> namedLikers(Subject post, String after, int max) {
         List<PresentMember> page = members(post, after, max);
@@ -171,7 +181,7 @@ public final class LikeReader {
 
     /** The likes of a user, see {@link Reads#rowsOf}. */
     List<MemberRow> likesOf(String user, Optional<MemberRow> after, int max) {
-        return disk().rowsOf(user, Relation.LIKE, after, max);
+        return rowsOf(user, Relation.LIKE, after, max);
     }
 
     /** For scans, which memory can never answer. */

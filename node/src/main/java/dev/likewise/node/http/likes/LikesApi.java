@@ -1,9 +1,12 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.Session;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -27,11 +30,24 @@ public final class LikesApi {
 
     private LikesApi() {}
 
+    /** Adds the comments of a post to a feed. */
+    @FunctionalInterface
+    public interface Previews {
+        /**
+         * Appends members to the post's open object. Blocks for the disk.
+         *
+         * @param user {@code null} for an anonymous read
+         */
+        void write(JsonBytes json, String post, String user, Session session);
+    }
+
     /** All routes, in the order of the documentation. */
-    public static List<RouteSpec> routes(Services services, RateLimits rates, Cors cors, int batchesMax) {
+    public static List<RouteSpec> routes(
+            Services services, RateLimits rates, Cors cors, int batchesMax, Previews previews) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
-        CountRoutes counts = new CountRoutes(services);
+        MarkRoutes marks = new MarkRoutes(services);
+        CountRoutes counts = new CountRoutes(services, marks, previews);
         ListRoutes lists = new ListRoutes(services);
         InspectRoutes inspect = new InspectRoutes(services);
         UnaryOperator<Route> atHome = read -> Forwarding.atHome(services.siblings(), read);
@@ -52,6 +68,18 @@ public final class LikesApi {
                 onceJoined(view, RouteSpec.get("/v1/me/likes/{post}", atHome.apply(counts::myLike))),
                 TapRoute.spec(HttpMethod.PUT, "/v1/me/likes/{post}", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/me/likes/{post}", services),
+                RouteSpec.get("/v1/reactions", marks::names),
+                onceJoined(
+                        view, RouteSpec.change(HttpMethod.PUT, "/v1/posts/{post}/reactions/{reaction}", marks::react)),
+                onceJoined(
+                        view,
+                        RouteSpec.change(HttpMethod.DELETE, "/v1/posts/{post}/reactions/{reaction}", marks::react)),
+                onceJoined(view, RouteSpec.get("/v1/me/shares", lists.myMarks(Relation.SHARE))),
+                onceJoined(view, RouteSpec.change(HttpMethod.PUT, "/v1/me/shares/{post}", marks::share)),
+                onceJoined(view, RouteSpec.change(HttpMethod.DELETE, "/v1/me/shares/{post}", marks::share)),
+                onceJoined(view, RouteSpec.get("/v1/me/saves", lists.myMarks(Relation.SAVE))),
+                onceJoined(view, RouteSpec.change(HttpMethod.PUT, "/v1/me/saves/{post}", marks::save)),
+                onceJoined(view, RouteSpec.change(HttpMethod.DELETE, "/v1/me/saves/{post}", marks::save)),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
                 RouteSpec.get("/v1/posts/{post}/edges/{user}", inspect::register),
                 onceJoined(view, RouteSpec.get("/v1/posts/{post}/settings", settings::ofPost)),

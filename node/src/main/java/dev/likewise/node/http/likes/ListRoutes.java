@@ -2,6 +2,7 @@ package dev.likewise.node.http.likes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
@@ -11,6 +12,7 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists that are read a page at a time: the likers of a post, and the likes of a user. Each route reads one row more
+ * Lists that are read a page at a time: the likers of a post, and the likes, shares and saves of a user. Each route reads one row more
  * than the limit, to learn whether another page follows.
  */
 final class ListRoutes {
@@ -71,7 +73,7 @@ final class ListRoutes {
     }
 
     /**
-     * {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out posts that the session has unliked.
+     * {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out comments, and posts that the session has unliked.
      * It cannot add posts that only the session has liked, because a session holds only hashes of ids.
      */
     void myLikes(Request request, Responder responder) {
@@ -83,13 +85,13 @@ final class ListRoutes {
         String user = services.credentials().requireUser(request);
         Session session = SessionToken.of(request, user);
         String list = "likes of " + user;
-        Optional<MemberRow> after = cursors.of(request, list, position -> row(user, position));
+        Optional<MemberRow> after = cursors.of(request, list, position -> row(user, Relation.LIKE, position));
         services.respondFromDisk(responder, () -> {
             List<MemberRow> found = reader.likesOf(user, after, limit + 1);
             byte[] body = Json.object(json -> {
                 json.writeArrayFieldStart("likes");
                 for (MemberRow row : found.subList(0, Math.min(limit, found.size()))) {
-                    if (!isTakenBack(session, row)) {
+                    if (!isTakenBack(session, row) && !row.subject().id().startsWith(Relation.COMMENT_PREFIX)) {
                         writeRow(json, "post", row.subject().id(), row.time());
                     }
                 }
@@ -98,6 +100,26 @@ final class ListRoutes {
             return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, body)
                     .with(Answers.SESSION, SessionToken.encode(user, session));
         });
+    }
+
+    /** {@code GET /v1/me/shares} or {@code /v1/me/saves}: the posts with the user's mark, newest first. */
+    Route myMarks(int relation) {
+        return (request, responder) -> {
+            int limit = Cursor.limit(request, LIMIT_DEFAULT);
+            String user = services.credentials().requireUser(request);
+            String list = relation + " of " + user;
+            Optional<MemberRow> after = cursors.of(request, list, position -> row(user, relation, position));
+            services.respondFromDisk(responder, () -> {
+                List<MemberRow> found = reader.rowsOf(user, relation, after, limit + 1);
+                return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, Json.object(json -> {
+                    json.writeArrayFieldStart("posts");
+                    for (MemberRow row : found.subList(0, Math.min(limit, found.size()))) {
+                        writeRow(json, "post", row.subject().id(), row.time());
+                    }
+                    endPage(json, list, found.size() > limit ? position(found.get(limit - 1)) : null);
+                }));
+            });
+        };
     }
 
     /**
@@ -118,9 +140,9 @@ final class ListRoutes {
                 .array();
     }
 
-    private static MemberRow row(String user, ByteBuffer position) {
+    private static MemberRow row(String user, int relation, ByteBuffer position) {
         HybridTimestamp time = new HybridTimestamp(position.getLong());
-        return new MemberRow(user, time, Subject.post(Cursor.id(position)));
+        return new MemberRow(user, time, new Subject(relation, Cursor.id(position)));
     }
 
     private static void writeRow(JsonGenerator json, String name, String id, HybridTimestamp at) throws IOException {

@@ -2,6 +2,7 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Siblings;
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.Credentials;
@@ -9,12 +10,14 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
  * What the routes of the public port share.
  *
+ * @param writer writes the registers that are no likes
  * @param pool runs reads that may block
  * @param clock the time of day, as in the {@code Date} header
  */
@@ -27,13 +30,27 @@ public record Services(
         LikersVisibility likersVisibility,
         ReadPool pool,
         HttpCounters counters,
-        Clock clock) {
-    /** The services of a node. */
+        Clock clock,
+        RegisterWriter writer,
+        Reactions reactions,
+        Filter filter) {
+    /**
+     * The services of a node. The caller must close their filter.
+     *
+     * @throws IOException if the filter's token cannot be read
+     */
     public static Services of(
-            HttpBackend backend, Credentials credentials, LikersVisibility likersVisibility, ReadPool pool) {
+            HttpBackend backend,
+            Credentials credentials,
+            LikersVisibility likersVisibility,
+            ReadPool pool,
+            CommentSettings comments)
+            throws IOException {
         HttpCounters counters = backend.observed().counters();
         LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
-        TapService taps = new TapService(backend, reader, pool);
+        Reactions reactions = new Reactions(comments.reactionNames());
+        Filter filter = new Filter(comments, counters.filter());
+        TapService taps = new TapService(backend, reader, pool, reactions, filter);
         return new Services(
                 taps,
                 backend.siblings(),
@@ -43,7 +60,10 @@ public record Services(
                 likersVisibility,
                 pool,
                 counters,
-                backend.clock());
+                backend.clock(),
+                new RegisterWriter(taps),
+                reactions,
+                filter);
     }
 
     /** Makes a response on a read thread, and sends it. */

@@ -15,16 +15,17 @@ import java.util.zip.CRC32C;
 
 /**
  * The text form of a {@link Session}: base64url of a format byte, the user's hash, 16 bytes for each tap (the post's
- * hash, then time and liked in one number), and the CRC-32C of all these bytes. At most 360 characters.
+ * hash, then time and liked in one number), and the CRC-32C of all these bytes. If a tap has a reaction, the format is 2, and each tap has one more byte for it. At most 380 characters.
  *
  * <p>The checksum finds damage, not fraud: a forged token deceives only the user who forged it. The token of another
  * user counts as an empty session.
  */
 public final class SessionToken {
     private static final byte FORMAT = 1;
+    private static final byte WITH_REACTIONS = 2;
     private static final int HEAD_BYTES = 1 + Long.BYTES;
     private static final int TAP_BYTES = 2 * Long.BYTES;
-    private static final int BYTES_MAX = HEAD_BYTES + Session.TAPS_MAX * TAP_BYTES + Integer.BYTES;
+    private static final int BYTES_MAX = HEAD_BYTES + Session.TAPS_MAX * (TAP_BYTES + 1) + Integer.BYTES;
     private static final int CHARACTERS_MAX = 512;
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
@@ -33,12 +34,19 @@ public final class SessionToken {
 
     /** The token of a user's session. */
     public static String encode(String user, Session session) {
-        byte[] bytes = new byte[HEAD_BYTES + session.taps().size() * TAP_BYTES + Integer.BYTES];
+        byte format = FORMAT;
+        for (Session.Tap tap : session.taps()) {
+            format = tap.reaction() == 0 ? format : WITH_REACTIONS;
+        }
+        byte[] bytes = new byte[HEAD_BYTES + session.taps().size() * tapBytes(format) + Integer.BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.put(FORMAT).putLong(SubjectHash.of(user));
+        out.put(format).putLong(SubjectHash.of(user));
         for (Session.Tap tap : session.taps()) {
             // The sign bit of a time is always 0, which leaves one bit for `liked`.
             out.putLong(tap.postHash()).putLong(tap.time().packed() << 1 | (tap.liked() ? 1 : 0));
+            if (format == WITH_REACTIONS) {
+                out.put((byte) tap.reaction());
+            }
         }
         out.putInt(checksum(bytes));
         return ENCODER.encodeToString(bytes);
@@ -72,27 +80,36 @@ public final class SessionToken {
 
     private static Session decode(String token, String user) {
         ByteBuffer in = ByteBuffer.wrap(bytes(token));
-        if (in.get() != FORMAT) {
+        byte format = in.get();
+        if (format != FORMAT && format != WITH_REACTIONS) {
             throw damaged();
         }
         boolean mine = user != null && in.getLong(1) == SubjectHash.of(user);
-        return mine ? new Session(taps(in.position(HEAD_BYTES))) : Session.EMPTY;
+        return mine ? new Session(taps(in.position(HEAD_BYTES), format)) : Session.EMPTY;
     }
 
-    private static List<Session.Tap> taps(ByteBuffer in) {
+    private static List<Session.Tap> taps(ByteBuffer in, byte format) {
         List<Session.Tap> taps = new ArrayList<>(Session.TAPS_MAX);
         while (in.remaining() >= TAP_BYTES) {
             long postHash = in.getLong();
             long timeAndLiked = in.getLong();
-            taps.add(new Session.Tap(postHash, new HybridTimestamp(timeAndLiked >>> 1), (timeAndLiked & 1) != 0));
+            taps.add(new Session.Tap(
+                    postHash,
+                    new HybridTimestamp(timeAndLiked >>> 1),
+                    (timeAndLiked & 1) != 0,
+                    format == WITH_REACTIONS ? in.get() : 0));
         }
         return taps;
+    }
+
+    private static int tapBytes(byte format) {
+        return format == WITH_REACTIONS ? TAP_BYTES + 1 : TAP_BYTES;
     }
 
     private static byte[] bytes(String token) {
         byte[] bytes = decoded(token);
         int taps = bytes.length - HEAD_BYTES - Integer.BYTES;
-        if (taps < 0 || taps % TAP_BYTES != 0 || bytes.length > BYTES_MAX) {
+        if (taps < 0 || taps % tapBytes(bytes[0]) != 0 || bytes.length > BYTES_MAX) {
             throw damaged();
         }
         if (ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {

@@ -3,26 +3,20 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.TapRequest;
-import dev.likewise.node.api.TapRequest.Age;
-import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.replication.region.Durability;
-import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 
 /**
  * {@code /v1/posts/{post}/settings}: a post's author, and whether its count is hidden. {@code /v1/me/settings}: whether
@@ -62,21 +56,21 @@ final class SettingsRoutes {
         boolean hide = body.flag(HIDE_COUNT, false);
         // Without the lock, two requests could each remove the other's author.
         locks.acquire(post, responder, releasing -> {
-            Runnable change = () -> write(
-                    postChanges(request, post, author, hide).iterator(), releasing, postAnswer(post, author, hide));
+            Runnable change =
+                    () -> write(request, postChanges(post, author, hide), releasing, postAnswer(post, author, hide));
             services.pool().run(releasing, change);
         });
     }
 
     /** The new author comes first: if a later write fails, that author has the highest stamp already. May block. */
-    private List<TapRequest> postChanges(Request request, String post, Optional<String> author, boolean hide) {
+    private List<Write> postChanges(String post, Optional<String> author, boolean hide) {
         List<PresentMember> before = services.reader().namedAuthors(post);
         Subject authors = new Subject(Relation.AUTHOR, post);
-        List<TapRequest> changes = new ArrayList<>();
-        author.ifPresent(id -> changes.add(change(request, new RegisterKey(authors, id), true)));
+        List<Write> changes = new ArrayList<>();
+        author.ifPresent(id -> changes.add(Write.set(new RegisterKey(authors, id), true)));
         for (PresentMember named : before) {
             if (!author.equals(Optional.of(named.member()))) {
-                changes.add(change(request, new RegisterKey(authors, named.member()), false));
+                changes.add(Write.set(new RegisterKey(authors, named.member()), false));
             }
         }
         if (author.isPresent() && changes.size() > 1) {
@@ -84,7 +78,7 @@ final class SettingsRoutes {
             // one.
             changes.add(changes.get(0));
         }
-        changes.add(change(request, RegisterKey.hideCount(post), hide));
+        changes.add(Write.set(RegisterKey.hideCount(post), hide));
         return changes;
     }
 
@@ -107,8 +101,8 @@ final class SettingsRoutes {
         body.requireOnly(Set.of(HIDE_COUNTS));
         body.require(HIDE_COUNTS);
         boolean hide = body.flag(HIDE_COUNTS, false);
-        TapRequest change = change(request, RegisterKey.hideAllCounts(user), hide);
-        write(List.of(change).iterator(), responder, viewerAnswer(user, hide));
+        Write change = Write.set(RegisterKey.hideAllCounts(user), hide);
+        write(request, List.of(change), responder, viewerAnswer(user, hide));
     }
 
     private static Response viewerAnswer(String user, boolean hide) {
@@ -122,39 +116,7 @@ final class SettingsRoutes {
         return services.reader().register(flag).present();
     }
 
-    private static TapRequest change(Request request, RegisterKey key, boolean present) {
-        return TapRequest.plain(key, present, new Age(0, request.readAfter(), System.nanoTime()));
-    }
-
-    /**
-     * Writes registers one after the other, and responds when all are durable. If one write fails, the earlier ones
-     * stay. The client repairs that by sending the request again.
-     */
-    private void write(Iterator<TapRequest> changes, Responder responder, Response done) {
-        if (!changes.hasNext()) {
-            responder.respond(done);
-            return;
-        }
-        services.taps().submit(new PendingTap(changes.next()) {
-            @Override
-            public Executor executor() {
-                return responder.executor();
-            }
-
-            @Override
-            public void complete(TapResult result, Durability durability) {
-                responder.guard(() -> {
-                    if (result.kind() == TapResult.Kind.CLOCK_REFUSED) {
-                        throw TapService.clockRefused();
-                    }
-                    write(changes, responder, done);
-                });
-            }
-
-            @Override
-            public void fail(String reason) {
-                responder.respond(TapService.unknown(reason).response());
-            }
-        });
+    private void write(Request request, List<Write> changes, Responder responder, Response done) {
+        services.writer().write(request, responder, changes, result -> responder.respond(done));
     }
 }

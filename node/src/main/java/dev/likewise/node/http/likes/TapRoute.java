@@ -33,13 +33,15 @@ import java.util.concurrent.TimeUnit;
  * {@code DELETE /v1/me/likes/{post}}. The post may also stand in the query, {@code /v1/me/likes?post=…}, because some
  * proxies decode paths and so break an id with a slash.
  */
-final class TapRoute implements Route {
+public final class TapRoute implements Route {
     private static final String POST = "post";
     private static final String USER = "user";
     private static final Set<String> USER_ONLY = Set.of(USER);
     private static final Set<String> USER_AND_POST = Set.of(USER, POST);
 
-    private static final String KEY_HEADER = "Idempotency-Key";
+    /** The header with the idempotency key. */
+    public static final String KEY_HEADER = "Idempotency-Key";
+
     private static final String AGE_HEADER = "Likewise-Tap-Age";
     private static final String TIME_HEADER = "Likewise-Tap-Time";
     private static final int DIGITS_MAX = 15;
@@ -54,9 +56,12 @@ final class TapRoute implements Route {
     private final Credentials credentials;
     private final TapService taps;
     private final TapCounters counters;
+    private final Reactions reactions;
     private final boolean like;
 
-    private TapRoute(Services services, boolean like) {
+    /** @param like false for the route of unlikes */
+    public TapRoute(Services services, boolean like) {
+        this.reactions = services.reactions();
         this.credentials = services.credentials();
         this.taps = services.taps();
         this.counters = services.counters().taps();
@@ -73,21 +78,32 @@ final class TapRoute implements Route {
         requireNothingElse(request);
         String post =
                 request.hasPath(POST) ? request.pathId(POST) : request.query().id(POST);
+        prepare(request, responder, post).run();
+    }
+
+    /**
+     * Reads the tap of a request. The result takes the tap and answers; it never blocks.
+     *
+     * @throws ProblemException if the request is no tap
+     */
+    public Runnable prepare(Request request, Responder responder, String post) {
         String user = credentials.requireUser(request);
         Session session = SessionToken.of(request, user);
         TapRequest tap = new TapRequest(
-                RegisterKey.like(post, user),
-                like,
-                !like && wantsStrict(request),
-                session.tapOn(post),
-                age(request),
-                key(request));
-        HttpReply reply = new HttpReply(tap, session, responder, counters);
-        reply.guard(() -> taps.take(tap, reply));
+                        RegisterKey.like(post, user),
+                        like,
+                        !like && wantsStrict(request),
+                        session.tapOn(post),
+                        age(request),
+                        key(request))
+                .reacting(reaction(request));
+        HttpReply reply = new HttpReply(tap, session, responder, counters, reactions);
+        return () -> reply.guard(() -> taps.take(tap, reply));
     }
 
     /** Answers the request: 201 for a new like, else 200, with the session after the tap. */
-    private record HttpReply(TapRequest tap, Session session, Responder responder, TapCounters counters)
+    private record HttpReply(
+            TapRequest tap, Session session, Responder responder, TapCounters counters, Reactions reactions)
             implements TapService.Reply {
         @Override
         public Executor executor() {
@@ -105,7 +121,7 @@ final class TapRoute implements Route {
             boolean created = answer.outcome().liked() && answer.outcome().kind() == TapOutcome.Kind.CHANGED;
             JsonBytes json =
                     new JsonBytes(USUAL_BYTES + tap.post().length() + tap.user().length());
-            Answers.tap(json.raw('{'), answer).raw('}');
+            Answers.tap(json.raw('{'), answer, reactions).raw('}');
             Response response = Response.of(
                             created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, Answers.TAP, json)
                     .with(Answers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));
@@ -123,7 +139,7 @@ final class TapRoute implements Route {
     }
 
     /**
-     * Method, path and headers describe a tap completely. Anything more is refused, because the client might get the
+     * Method, path and headers describe a tap completely, except for its reaction. Anything more is refused, because the client might get the
      * opposite of what it meant: a POST is a like, even with {@code {"action":"unlike"}} in its body.
      */
     private void requireNothingElse(Request request) {
@@ -136,9 +152,17 @@ final class TapRoute implements Route {
             }
         }
         if (request.body().length > 0
-                && !JsonFields.read(request.body()).isWithin(Map.of("action", like ? "like" : "unlike"))) {
+                && !JsonFields.read(request.body())
+                        .without(Reactions.FIELD)
+                        .isWithin(Map.of("action", like ? "like" : "unlike"))) {
             throw ProblemException.field("body", "body: says something else than the request (" + is + ")");
         }
+    }
+
+    private int reaction(Request request) {
+        return request.body().length == 0
+                ? TapRequest.NO_REACTION
+                : reactions.kindIn(JsonFields.read(request.body()), like);
     }
 
     /** RFC 7240: {@code Prefer: handling=strict}, among other preferences. */
@@ -180,7 +204,7 @@ final class TapRoute implements Route {
     }
 
     /** @throws ProblemException 400 if the header is no key */
-    private static Optional<ReceiptKey> key(Request request) {
+    public static Optional<ReceiptKey> key(Request request) {
         String text = request.onlyHeader(HeaderNames.IDEMPOTENCY_KEY, KEY_HEADER);
         return text == null ? Optional.empty() : Optional.of(TapService.receiptKey(KEY_HEADER, unquoted(text.trim())));
     }

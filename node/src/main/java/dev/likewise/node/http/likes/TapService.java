@@ -18,6 +18,7 @@ import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters;
+import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -66,6 +67,11 @@ public final class TapService {
     private final Clock clock;
     private final LikeReader reader;
     private final ReadPool pool;
+    private final Reactions reactions;
+    private final Filter filter;
+
+    /** The likes that wait for the filter. A later unlike of the same user must not overtake one. */
+    private final KeyedLock<RegisterKey> judged = new KeyedLock<>();
 
     /** The idempotency keys of taps that have no answer yet. The server's limit for requests bounds their number. */
     private final Map<Claim, CompletableFuture<Void>> claims = new ConcurrentHashMap<>();
@@ -91,6 +97,7 @@ public final class TapService {
      * @param hidden whether the user must not see the count
      * @param replayed whether this is the answer to an earlier tap with the same idempotency key
      * @param current for a replayed answer: whether the user likes the post now, if the like has changed since
+     * @param reactions the post's reactions now; empty if neither the tap nor the post has any
      */
     public record Answer(
             RegisterKey key,
@@ -98,7 +105,8 @@ public final class TapService {
             Durability durability,
             boolean hidden,
             boolean replayed,
-            Optional<Boolean> current) {
+            Optional<Boolean> current,
+            Optional<Reactions.Tally> reactions) {
 
         /**
          * The user's session after the tap. Only a tap that was written just now is surely the user's last one; the
@@ -110,7 +118,12 @@ public final class TapService {
             Session.Tap known = session.tapOn(postHash);
             boolean written = !replayed && outcome.kind() != TapOutcome.Kind.SUPERSEDED;
             boolean last = written || time.compareTo(known == null ? HybridTimestamp.ZERO : known.time()) > 0;
-            return last ? session.after(new Session.Tap(postHash, time, outcome.liked())) : session;
+            int reaction = reactions
+                    .flatMap(tally -> tally.mine().stream().findFirst())
+                    .orElse(0);
+            return last
+                    ? session.after(new Session.Tap(postHash, time, outcome.liked(), outcome.liked() ? reaction : 0))
+                    : session;
         }
 
         /** The label of this answer in metrics. */
@@ -119,7 +132,9 @@ public final class TapService {
         }
     }
 
-    TapService(HttpBackend backend, LikeReader reader, ReadPool pool) {
+    TapService(HttpBackend backend, LikeReader reader, ReadPool pool, Reactions reactions, Filter filter) {
+        this.reactions = reactions;
+        this.filter = filter;
         this.taps = backend.taps();
         this.receipts = backend.receipts();
         this.siblings = backend.siblings();
@@ -135,6 +150,51 @@ public final class TapService {
      * @throws ProblemException if the tap is refused at once; {@code reply} is not called then
      */
     public void take(TapRequest tap, Reply reply) {
+        if (filter.judgesTaps()) {
+            judged.acquire(tap.key(), release -> {
+                // On the loop: a long queue of refusals must not release itself by recursion.
+                Reply releasing = new Releasing(reply, () -> reply.executor().execute(release));
+                releasing.guard(() -> judge(tap, releasing));
+            });
+        } else {
+            checkReaction(tap, reply);
+        }
+    }
+
+    private void judge(TapRequest tap, Reply reply) {
+        if (!tap.like()) {
+            takeAtHome(tap, reply);
+            return;
+        }
+        Json.Fields question = json -> {
+            json.writeStringField("type", "tap");
+            json.writeStringField("post", tap.post());
+            json.writeStringField("user", tap.user());
+            if (tap.reaction() != TapRequest.NO_REACTION) {
+                json.writeStringField(Reactions.FIELD, reactions.name(tap.reaction()));
+            }
+        };
+        filter.judgeTap(question, reply, () -> checkReaction(tap, reply));
+    }
+
+    /** A post with several reactions a user would not show the reaction of a like. */
+    private void checkReaction(TapRequest tap, Reply reply) {
+        if (tap.reaction() == TapRequest.NO_REACTION) {
+            takeAtHome(tap, reply);
+            return;
+        }
+        reader.run(reply, from -> {
+            if (PostPolicy.of(from, tap.post()).severalReactions()) {
+                throw ProblemException.field(
+                        ProblemType.CONFLICT,
+                        Reactions.FIELD,
+                        "reaction: this post has several reactions a user (expected: PUT /v1/posts/{post}/reactions/{reaction})");
+            }
+            takeAtHome(tap, reply);
+        });
+    }
+
+    private void takeAtHome(TapRequest tap, Reply reply) {
         // A tap of unknown age stays here, where it is refused. The home would take it for a new one.
         if (siblings.isHomeOf(tap.user()) || !taps.knowsAge(tap.age())) {
             takeHere(tap, reply);
@@ -225,13 +285,30 @@ public final class TapService {
                 // Another unlike of the same user came after checkAndSubmit read the register.
                 throw notLiked();
             }
-            reply.taken(new Answer(key(), outcome, durability, hidden, false, Optional.empty()));
+            Session.Tap newer =
+                    result.kind() == TapResult.Kind.SUPERSEDED ? request().lastTap() : null;
+            reply.taken(new Answer(
+                    key(),
+                    outcome,
+                    durability,
+                    hidden,
+                    false,
+                    Optional.empty(),
+                    tally(request(), columns, result.register(), newer)));
         }
 
         @Override
         public void fail(String reason) {
             reply.refuse(unknown(reason));
         }
+    }
+
+    /** @param newer a tap in the session that may be newer than the register; {@code null} without one */
+    private Optional<Reactions.Tally> tally(TapRequest tap, PnVector columns, Register register, Session.Tap newer) {
+        return tap.reaction() == TapRequest.NO_REACTION && !columns.hasKinds()
+                ? Optional.empty()
+                : Optional.of(reactions.tally(
+                        columns, SessionOverlay.of(register, null), SessionOverlay.of(register, newer)));
     }
 
     /** Goes the way of a tap, but changes no like. It ends when its receipt and earlier taps are durable. */
@@ -424,10 +501,7 @@ public final class TapService {
         }
         Receipt receipt = found.get();
         if (receipt.fingerprint() != tap.fingerprint()) {
-            throw ProblemException.field(
-                    ProblemType.IDEMPOTENCY_KEY_REUSED,
-                    reply.keyName(),
-                    reply.keyName() + ": already used for another request");
+            throw keyReused(reply.keyName());
         }
         if (receipt.outcome().kind() == TapOutcome.Kind.NOT_LIKED) {
             throw notLiked().with(REPLAYED, "true");
@@ -444,8 +518,9 @@ public final class TapService {
                 : first.withCount(reader.columns(tap.key().subject()).count());
         boolean hidden = reader.isHidden(tap.post(), tap.user());
         Optional<Boolean> current = moved ? Optional.of(now.liked()) : Optional.empty();
+        Optional<Reactions.Tally> tally = tally(tap, reader.columns(tap.key().subject()), register, tap.lastTap());
         Consumer<Durability> answer =
-                durability -> reply.taken(new Answer(tap.key(), outcome, durability, hidden, true, current));
+                durability -> reply.taken(new Answer(tap.key(), outcome, durability, hidden, true, current, tally));
         if (!confirmsReplays() || offer(new Barrier(tap, reply, Optional.empty(), answer)) != Taps.Accepted.TAKEN) {
             answer.accept(Durability.NODE);
         }
@@ -489,7 +564,7 @@ public final class TapService {
 
     static TapCounters.Outcome counted(TapOutcome.Kind kind) {
         return switch (kind) {
-            case CHANGED -> TapCounters.Outcome.CHANGED;
+            case CHANGED, REACTED -> TapCounters.Outcome.CHANGED;
             case UNCHANGED -> TapCounters.Outcome.UNCHANGED;
             case SUPERSEDED -> TapCounters.Outcome.SUPERSEDED;
             case NOT_LIKED -> TapCounters.Outcome.REFUSED;
@@ -499,6 +574,12 @@ public final class TapService {
     /** The label of a refused tap in metrics. */
     public static TapCounters.Outcome counted(ProblemException problem) {
         return problem.shed() == null ? TapCounters.Outcome.REFUSED : TapCounters.Outcome.SHED;
+    }
+
+    /** @param name of the field or header with the idempotency key */
+    public static ProblemException keyReused(String name) {
+        return ProblemException.field(
+                ProblemType.IDEMPOTENCY_KEY_REUSED, name, name + ": already used for another request");
     }
 
     private static ProblemException keyInFlight(String name) {
@@ -528,7 +609,7 @@ public final class TapService {
     }
 
     /** The tap may or may not be durable. */
-    static ProblemException unknown(String reason) {
+    public static ProblemException unknown(String reason) {
         return new ProblemException(ProblemType.OUTCOME_UNKNOWN, reason).retryAfter(RETRY_SECONDS);
     }
 }

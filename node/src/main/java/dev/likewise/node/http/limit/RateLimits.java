@@ -2,6 +2,7 @@ package dev.likewise.node.http.limit;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.http.limit.ClientAddress.Network;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Identification;
@@ -23,14 +24,32 @@ public final class RateLimits {
     private final Optional<AddressGate> addresses;
     private final Optional<Buckets<String>> users;
     private final Optional<NewVisitors> visitors;
+    private final ClientAddress clients;
+    private final Optional<Buckets<String>> commentsOfUsers;
+    private final Optional<Buckets<Network>> commentsOfAddresses;
+
+    /** Without limits for comments. */
+    public RateLimits(RateSettings settings, LongSupplier nanos) {
+        this(settings, CommentSettings.DEFAULT, nanos);
+    }
 
     /** @param nanos a monotonic clock */
-    public RateLimits(RateSettings settings, LongSupplier nanos) {
+    public RateLimits(RateSettings settings, CommentSettings comments, LongSupplier nanos) {
+        clients = new ClientAddress(settings.trustedProxies());
+        commentsOfUsers = perMinute("user", comments.userPerMinute(), settings, nanos);
+        commentsOfAddresses = perMinute("address", comments.addressPerMinute(), settings, nanos);
         addresses = settings.address().isOn() ? Optional.of(new AddressGate(settings, nanos)) : Optional.empty();
         users = settings.user().isOn()
                 ? Optional.of(new Buckets<>("user", settings.user(), settings.bucketsMax(), nanos))
                 : Optional.empty();
         visitors = settings.visitorsPerHour() > 0 ? Optional.of(new NewVisitors(settings, nanos)) : Optional.empty();
+    }
+
+    private static <K> Optional<Buckets<K>> perMinute(
+            String whose, int calls, RateSettings settings, LongSupplier nanos) {
+        return calls == 0
+                ? Optional.empty()
+                : Optional.of(new Buckets<>(whose, calls, Duration.ofMinutes(1), calls, settings.bucketsMax(), nanos));
     }
 
     /** The limit by address. */
@@ -72,6 +91,28 @@ public final class RateLimits {
      */
     public void countNewVisitor(Request request) {
         visitors.ifPresent(limit -> limit.take(request));
+    }
+
+    /**
+     * Counts one comment, edit or report.
+     *
+     * @throws ProblemException 429 if the user or the address has sent too many
+     */
+    public void countComment(Request request, String user) {
+        // The user comes first, so that one refused user cannot use up the comments of a shared address.
+        commentsOfUsers.ifPresent(buckets -> requireToken(buckets.tryTake(user), "user"));
+        commentsOfAddresses.ifPresent(buckets ->
+                requireToken(buckets.tryTake(Network.of(clients.of(request.client(), request.headers()))), "address"));
+    }
+
+    private static void requireToken(int seconds, String whose) {
+        if (seconds > 0) {
+            throw new ProblemException(
+                            ProblemType.TOO_MANY_REQUESTS,
+                            "too many comments of this " + whose + "; the next one in " + seconds + " s")
+                    .retryAfter(seconds)
+                    .shed(ShedReason.RATE);
+        }
     }
 
     /** What an operator should change about limits, in a sentence; empty if nothing. */

@@ -6,6 +6,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.likes.KeyedLock;
+import dev.likewise.node.http.likes.Reactions;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
 import dev.likewise.node.http.likes.TapService;
@@ -41,7 +42,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             "auth", Set.of("type", "token"),
             "subscribe", Set.of("type", "posts", "on"),
             "unsubscribe", Set.of("type", "posts"),
-            "like", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
+            "like", Set.of("type", "post", "id", Reactions.FIELD, TapService.AGE_FIELD, TapService.TIME_FIELD),
             "unlike", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
             "session", Set.of("type", "session"));
 
@@ -264,14 +265,16 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         String post = Query.checkedId("post", message.text("post"));
         String id = message.text("id");
         Age age = services.taps().age(message, socket.readAfter());
+        int reaction = services.reactions().kindIn(message, like);
         tapsUnderWay++;
         updateReading();
         posts.acquire(post, done -> {
             SocketReply reply = new SocketReply(id, like, done);
             reply.guard(() -> {
                 Optional<ReceiptKey> key = Optional.of(TapService.receiptKey(reply.keyName(), id));
-                TapRequest tap =
-                        new TapRequest(RegisterKey.like(post, user), like, false, session.tapOn(post), age, key);
+                TapRequest tap = new TapRequest(
+                                RegisterKey.like(post, user), like, false, session.tapOn(post), age, key)
+                        .reacting(reaction);
                 services.taps().take(tap, reply);
             });
         });
@@ -369,7 +372,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             executor().execute(() -> {
                 services.counters().taps().count(Via.SOCKET, like, answer.counted());
                 session = answer.addTo(session);
-                sendSoon(SocketMessages.ack(id, answer, SessionToken.encode(user(), session)));
+                sendSoon(SocketMessages.ack(id, answer, services.reactions(), SessionToken.encode(user(), session)));
                 finish();
             });
         }

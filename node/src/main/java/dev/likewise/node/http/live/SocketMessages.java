@@ -3,6 +3,7 @@ package dev.likewise.node.http.live;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.Answers;
+import dev.likewise.node.http.likes.Reactions;
 import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
@@ -60,10 +61,10 @@ final class SocketMessages {
      *
      * @param session the session token after the tap
      */
-    static byte[] ack(String id, TapService.Answer answer, String session) {
+    static byte[] ack(String id, TapService.Answer answer, Reactions reactions, String session) {
         JsonBytes json = new JsonBytes(USUAL_BYTES + SESSION_BYTES);
         json.raw(ACK).string(id).raw(',');
-        Answers.tap(json, answer);
+        Answers.tap(json, answer, reactions);
         if (answer.replayed()) {
             json.raw(REPLAYED);
         }

@@ -20,7 +20,7 @@ public final class Cors {
             + " Preference-Applied, Idempotent-Replayed, Likewise-Cursor, Likewise-More, WWW-Authenticate, Allow";
     private static final HeaderBlock PREFLIGHT = HeaderBlock.of(
             "Access-Control-Allow-Methods",
-            "GET, HEAD, POST, PUT, DELETE",
+            "GET, HEAD, POST, PUT, PATCH, DELETE",
             "Access-Control-Allow-Headers",
             "Authorization, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Likewise-Session,"
                     + " Likewise-Tap-Age, Likewise-Tap-Time, Prefer, X-User-Id",

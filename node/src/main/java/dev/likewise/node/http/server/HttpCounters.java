@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  * @param samples hits and misses of the cache of first likers
  * @param redis clients of the Redis protocol
  * @param visitors what happened to visitors
+ * @param comments what happened to comments
+ * @param filter the calls of the filter hook
  */
 public record HttpCounters(
         TapCounters taps,
@@ -27,7 +29,9 @@ public record HttpCounters(
         CacheCounters tokens,
         CacheCounters samples,
         RedisCounters redis,
-        ReasonCounters<VisitorEvent> visitors) {
+        ReasonCounters<VisitorEvent> visitors,
+        ReasonCounters<CommentEvent> comments,
+        ReasonCounters<FilterOutcome> filter) {
     /** All counters at 0. */
     public HttpCounters() {
         this(
@@ -38,7 +42,9 @@ public record HttpCounters(
                 new CacheCounters(),
                 new CacheCounters(),
                 new RedisCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()),
-                new ReasonCounters<>(VisitorEvent.class));
+                new ReasonCounters<>(VisitorEvent.class),
+                new ReasonCounters<>(CommentEvent.class),
+                new ReasonCounters<>(FilterOutcome.class));
     }
 
     /**
@@ -59,6 +65,27 @@ public record HttpCounters(
         default String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** What happened to a comment on this node. */
+    public enum CommentEvent implements Label {
+        ADDED,
+        EDITED,
+        DELETED,
+        /** A moderator has set a status other than deleted. */
+        JUDGED,
+        REPORTED,
+        /** The post's settings or a block have refused it. */
+        CLOSED
+    }
+
+    /** How a call of the filter hook ended. */
+    public enum FilterOutcome implements Label {
+        PASS,
+        HOLD,
+        REFUSE,
+        /** No verdict came in time. */
+        LATE
     }
 
     /** Why a request was shed. The same request would be accepted when there is less load. */

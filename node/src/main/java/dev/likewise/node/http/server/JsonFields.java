@@ -114,6 +114,13 @@ public final class JsonFields {
         return known.entrySet().containsAll(values.entrySet());
     }
 
+    /** This object without one member. */
+    public JsonFields without(String name) {
+        Map<String, Object> rest = new TreeMap<>(values);
+        rest.remove(name);
+        return new JsonFields(rest);
+    }
+
     /** Whether there is such a member. */
     public boolean has(String name) {
         return values.containsKey(name);

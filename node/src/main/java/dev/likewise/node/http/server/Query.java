@@ -41,6 +41,25 @@ public final class Query {
         return values.isEmpty() ? null : values.get(0);
     }
 
+    /** Whether a parameter is there. */
+    public boolean has(String name) {
+        return !values(name).isEmpty();
+    }
+
+    /**
+     * The words in a list, such as {@code with=a,b}; empty without the parameter.
+     *
+     * @throws ProblemException 400 if a word is not known
+     */
+    public Set<String> words(String name, List<String> known) {
+        Set<String> words = new LinkedHashSet<>();
+        values(name).forEach(value -> words.addAll(List.of(value.split(",", -1))));
+        if (!known.containsAll(words)) {
+            throw ProblemException.field(name, name + ": another value (expected: " + String.join(", ", known) + ")");
+        }
+        return words;
+    }
+
     /**
      * One parameter that is an id.
      *

@@ -1,0 +1,218 @@
+package dev.likewise.node.http.likes;
+
+import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.http.server.Awaiting;
+import dev.likewise.node.http.server.HttpCounters.FilterOutcome;
+import dev.likewise.node.http.server.HttpCounters.ReasonCounters;
+import dev.likewise.node.http.server.Json;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The filter hook: asks the operator's service about a comment or a like. No thread waits for the service, and the
+ * number of open calls is bounded. So a service that hangs delays only the requests that ask it, and each of those by
+ * {@code filter-timeout} at most. Safe for all threads; never blocks.
+ */
+public final class Filter implements AutoCloseable {
+    /** The most open calls. Further questions count as late at once. */
+    static final int CALLS_MAX = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Filter.class);
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** What the service says. */
+    public enum Verdict {
+        PASS,
+        HOLD,
+        REFUSE;
+
+        private static Verdict of(String name) {
+            return valueOf(name.toUpperCase(Locale.ROOT));
+        }
+    }
+
+    private final CommentSettings settings;
+    private final ReasonCounters<FilterOutcome> counters;
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
+
+    /** Its threads start with the first call. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "likewise-filter");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Both are {@code null} without {@code filter-url}. */
+    private final HttpClient client;
+
+    private final HttpRequest.Builder template;
+
+    /** @throws IOException if the file with the token cannot be used */
+    public Filter(CommentSettings settings, ReasonCounters<FilterOutcome> counters) throws IOException {
+        this.settings = settings;
+        this.counters = counters;
+        if (settings.filterUrl().isEmpty()) {
+            client = null;
+            template = null;
+            return;
+        }
+        template = HttpRequest.newBuilder(URI.create(settings.filterUrl().get()))
+                .header("Content-Type", "application/json");
+        if (settings.filterTokenFile().isPresent()) {
+            template.header(
+                    "Authorization",
+                    "Bearer " + token(settings.filterTokenFile().get()));
+        }
+        client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofMillis(settings.filterTimeoutMillis()))
+                .executor(threads)
+                .build();
+    }
+
+    /**
+     * Reads the file with the token, before anything is started. Blocks.
+     *
+     * @throws IOException if there is a file, and it cannot be used
+     */
+    public static void requireToken(CommentSettings settings) throws IOException {
+        if (settings.filterTokenFile().isPresent()) {
+            token(settings.filterTokenFile().get());
+        }
+    }
+
+    private static String token(Path file) throws IOException {
+        String token = Files.isReadable(file) && Files.isRegularFile(file)
+                ? Files.readString(file).strip()
+                : "";
+        if (!token.matches("[!-~]{1,1024}")) {
+            throw new IOException("filter-token-file: '" + file
+                    + "' (expected: a readable file with one line of 1 to 1024 printable characters without spaces)");
+        }
+        return token;
+    }
+
+    /** Whether likes must ask. */
+    boolean judgesTaps() {
+        return client != null && !settings.filterTaps().equals("off");
+    }
+
+    /**
+     * Asks about a like.
+     *
+     * @param passed runs on the asker's executor; otherwise the asker gets a problem
+     */
+    void judgeTap(Json.Fields question, Awaiting asker, Runnable passed) {
+        ask(question, Verdict.of(settings.filterTaps()), asker, verdict -> {
+            if (verdict == Verdict.HOLD) {
+                throw new ProblemException(ProblemType.HELD_BY_FILTER, "the like does not count yet");
+            }
+            passed.run();
+        });
+    }
+
+    /**
+     * Asks about a comment. Without {@code filter-url}, each comment passes at once, on this thread.
+     *
+     * @param then gets {@code PASS} or {@code HOLD}; a refused asker gets a problem. It must not block.
+     */
+    public void judgeComment(Json.Fields question, Awaiting asker, Consumer<Verdict> then) {
+        if (client == null) {
+            then.accept(Verdict.PASS);
+        } else {
+            ask(question, Verdict.of(settings.filterLate()), asker, then);
+        }
+    }
+
+    private void ask(Json.Fields question, Verdict ifLate, Awaiting asker, Consumer<Verdict> then) {
+        call(Json.object(question))
+                .thenAccept(answer -> asker.executor()
+                        .execute(() -> asker.guard(() -> {
+                            counters.count(answer.map(verdict -> FilterOutcome.valueOf(verdict.name()))
+                                    .orElse(FilterOutcome.LATE));
+                            Verdict verdict = answer.orElse(ifLate);
+                            if (verdict == Verdict.REFUSE) {
+                                throw new ProblemException(
+                                        ProblemType.REFUSED_BY_FILTER,
+                                        answer.isPresent()
+                                                ? "the site does not take this"
+                                                : "the filter has not answered; try again");
+                            }
+                            then.accept(verdict);
+                        })));
+    }
+
+    /** The verdict; empty if none comes in time. The future never fails. */
+    private CompletableFuture<Optional<Verdict>> call(byte[] question) {
+        if (!calls.tryAcquire()) {
+            warn(CALLS_MAX + " calls are open");
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        HttpRequest request = template.copy()
+                .POST(HttpRequest.BodyPublishers.ofByteArray(question))
+                .build();
+        CompletableFuture<HttpResponse<byte[]>> call =
+                client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        // The client's own timeout ends with the headers, so a body that hangs needs this one.
+        return call.copy()
+                .orTimeout(settings.filterTimeoutMillis(), TimeUnit.MILLISECONDS)
+                .handle((response, failure) -> {
+                    call.cancel(true);
+                    calls.release();
+                    if (failure != null) {
+                        warn((failure.getCause() == null ? failure : failure.getCause())
+                                .getClass()
+                                .getSimpleName());
+                        return Optional.empty();
+                    }
+                    return verdictIn(response);
+                });
+    }
+
+    private Optional<Verdict> verdictIn(HttpResponse<byte[]> response) {
+        try {
+            if (response.statusCode() == 200) {
+                return Optional.of(Verdict.of(JsonObject.read(response.body()).text("verdict")));
+            }
+            warn("status " + response.statusCode());
+        } catch (RuntimeException notAVerdict) {
+            // The answer may quote the comment, so the log must not have it.
+            warn("a body without \"verdict\": \"pass\", \"hold\" or \"refuse\"");
+        }
+        return Optional.empty();
+    }
+
+    private void warn(String why) {
+        long last = warnedAt.get();
+        long now = System.nanoTime();
+        if (now - last >= WARNING_PAUSE_NANOS && warnedAt.compareAndSet(last, now)) {
+            LOG.warn("filter-url gave no verdict ({}), so filter-late or filter-taps decides: check that service", why);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

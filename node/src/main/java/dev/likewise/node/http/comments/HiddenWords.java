@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Finds an author's hidden words in a text, also when they are disguised. Immutable.
@@ -41,15 +40,25 @@ final class HiddenWords {
     /** A letter is stretched if it stands this many times in a row. Twice is spelling: "good" is not "god". */
     private static final int STRETCHED = 3;
 
-    /** The phrases, by their first token without repeated letters. */
-    private final Map<String, List<List<Token>>> phrases = new HashMap<>();
+    private final Node root = new Node();
+
+    /** A trie of tokens, by their letters. So the time for a text does not grow with the number of phrases. */
+    private static final class Node {
+        private final Map<String, Node> next = new HashMap<>();
+
+        /** The last tokens of the phrases that end here. */
+        private final List<Token> ends = new ArrayList<>();
+    }
 
     HiddenWords(List<String> words) {
         for (String word : words) {
+            Node node = root;
             List<Token> tokens = tokens(split(fold(word), false));
+            for (Token token : tokens) {
+                node = node.next.computeIfAbsent(token.letters(), first -> new Node());
+            }
             if (!tokens.isEmpty()) {
-                phrases.computeIfAbsent(tokens.get(0).letters(), first -> new ArrayList<>())
-                        .add(tokens);
+                node.ends.add(tokens.get(tokens.size() - 1));
             }
         }
     }
@@ -61,7 +70,7 @@ final class HiddenWords {
 
     /** Whether a text has one of the words. */
     boolean areIn(String text) {
-        if (phrases.isEmpty()) {
+        if (root.next.isEmpty()) {
             return false;
         }
         String folded = fold(text);
@@ -76,19 +85,16 @@ final class HiddenWords {
 
     private boolean matches(List<String> words) {
         List<Token> tokens = tokens(words);
-        for (int at = 0; at < tokens.size(); at++) {
-            for (List<Token> phrase : phrases.getOrDefault(tokens.get(at).letters(), List.of())) {
-                if (beginsWith(tokens.subList(at, tokens.size()), phrase)) {
+        for (int first = 0; first < tokens.size(); first++) {
+            Node node = root;
+            for (int at = first; at < tokens.size() && node != null; at++) {
+                node = node.next.get(tokens.get(at).letters());
+                if (node != null && !node.ends.isEmpty() && node.ends.stream().anyMatch(tokens.get(at)::means)) {
                     return true;
                 }
             }
         }
         return false;
-    }
-
-    private static boolean beginsWith(List<Token> text, List<Token> phrase) {
-        return phrase.size() <= text.size()
-                && IntStream.range(0, phrase.size()).allMatch(i -> text.get(i).means(phrase.get(i)));
     }
 
     /** Removes what does not change a word for a reader: case, accents, styles of letters, invisible characters. */
@@ -183,11 +189,14 @@ final class HiddenWords {
             return new Token(letters.toString(), runs);
         }
 
-        /** Whether this token of a text is the hidden one, perhaps with stretched letters. */
+        /** Whether this token of a text is a hidden one with the same letters, perhaps stretched. */
         boolean means(Token hidden) {
-            return letters.equals(hidden.letters)
-                    && IntStream.range(0, runs.size())
-                            .allMatch(i -> runs.get(i).equals(hidden.runs.get(i)) || runs.get(i) >= STRETCHED);
+            for (int i = 0; i < runs.size(); i++) {
+                if (runs.get(i) < STRETCHED && !runs.get(i).equals(hidden.runs.get(i))) {
+                    return false;
+                }
+            }
+            return true;
         }
     }
 }

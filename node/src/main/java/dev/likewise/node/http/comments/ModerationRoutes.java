@@ -188,7 +188,7 @@ final class ModerationRoutes {
             if (cleaning.isEmpty()) {
                 then.accept(result);
             } else {
-                services.writer().write(request, responder, cleaning, cleaned -> then.accept(result));
+                services.writer().writeNow(responder, cleaning, cleaned -> then.accept(result));
             }
         });
     }

@@ -63,8 +63,7 @@ final class WriteRoutes {
     private record Claim(String user, ReceiptKey key) {}
 
     /** What a request for a new comment says. */
-    private record Addition(
-            Request request, Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {}
+    private record Addition(Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {}
 
     /** @param editMillis how long after its time a comment can be edited */
     WriteRoutes(Services services, Receipts receipts, RateLimits rates, long editMillis) {
@@ -81,11 +80,7 @@ final class WriteRoutes {
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(TEXT, PARENT, "id", FOLLOWER));
         Addition addition = new Addition(
-                request,
-                CommentsApi.discussion(services, request, user),
-                text(body),
-                id(body, PARENT),
-                follows(request, body));
+                CommentsApi.discussion(services, request, user), text(body), id(body, PARENT), follows(request, body));
         Optional<String> id = id(body, "id");
         Optional<ReceiptKey> key = TapRoute.key(request);
         rates.countComment(request, user);
@@ -188,7 +183,7 @@ final class WriteRoutes {
     private void write(Addition addition, List<Write> writes, Responder responder) {
         RegisterKey key = writes.get(writes.size() - 1).key();
         Discussion discussion = addition.discussion();
-        services.writer().write(addition.request(), responder, writes, result -> {
+        services.writer().writeNow(responder, writes, result -> {
             // Nothing is there if the id's time is below the purge horizon.
             Row row = Row.of(key, result.register()).orElseThrow(WriteRoutes::idOutOfTime);
             if (row.status() != Status.DELETED && !discussion.isViewers(row)) {
@@ -238,7 +233,7 @@ final class WriteRoutes {
             admission.admit(new Draft(discussion, row.key(), text, author -> true), responder, status -> {
                 List<Write> writes = new ArrayList<>(queueing(id, status));
                 writes.add(Write.change(row.key(), Comment.edit(user, text, status)));
-                services.writer().write(request, responder, writes, result -> {
+                services.writer().writeNow(responder, writes, result -> {
                     Row edited = CommentsApi.changed(row, result);
                     services.counters().comments().count(CommentEvent.EDITED);
                     services.respondFromDisk(

@@ -62,6 +62,11 @@ public final class RegisterWriter {
         write(new Age(0, request.readAfter(), System.nanoTime()), asker, writes, then);
     }
 
+    /** As {@link #write(Request, Awaiting, List, Consumer)}, when the node itself has made the request wait. */
+    public void writeNow(Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
+        write(Age.now(), asker, writes, then);
+    }
+
     private void write(Age age, Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
         Write first = writes.get(0);
         taps.submit(new PendingTap(TapRequest.plain(first.key(), first.present(), age), first.change()) {
@@ -84,7 +89,7 @@ public final class RegisterWriter {
                     if (writes.size() == 1) {
                         then.accept(result);
                     } else {
-                        write(Age.now(), asker, writes.subList(1, writes.size()), then);
+                        writeNow(asker, writes.subList(1, writes.size()), then);
                     }
                 });
             }

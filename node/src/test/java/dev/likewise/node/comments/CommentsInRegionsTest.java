@@ -1,0 +1,165 @@
+package dev.likewise.node.comments;
+
+import static dev.likewise.node.comments.Site.comments;
+import static dev.likewise.node.comments.Site.eventually;
+import static dev.likewise.node.comments.Site.textsIn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.Node;
+import dev.likewise.node.comments.Site.Answer;
+import dev.likewise.node.comments.Site.Person;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two regions, one of them with two nodes, and a post whose comments are spread over shards. */
+class CommentsInRegionsTest {
+    private static Site site;
+    private static Node us;
+    private static Node sibling;
+    private static Node eu;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws IOException {
+        site = new Site(dir);
+        us = site.start("us", "us-1", config -> config.with("spread", "2"));
+        sibling = site.start("us", "us-2", config -> config.with("spread", "2"));
+        eu = site.start("eu", "eu-1", config -> config.with("spread", "2"));
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+    }
+
+    private final String post = site.post(us, "owner");
+
+    private static void duringACut(Runnable work) {
+        site.cluster.awaitConverged();
+        Site.cut(eu, "us");
+        try {
+            work.run();
+        } finally {
+            Site.heal(eu, "us");
+        }
+        site.cluster.awaitConverged();
+    }
+
+    private void everywhere(long count, String... texts) {
+        for (Node node : List.of(us, sibling, eu)) {
+            eventually(() -> {
+                assertThat(site.as(node, "").texts(post)).containsExactly(texts);
+                assertThat(site.as(node, "").count(post)).isEqualTo(count);
+            });
+        }
+    }
+
+    @Test
+    void deletedInOneRegionAndAnsweredEditedAndApprovedLaterInAnotherStaysDeleted() {
+        String id = site.as(us, "alice").comment(post, "first");
+        everywhere(1, "first");
+
+        duringACut(() -> {
+            site.as(us, "alice").delete(post, id).is(204);
+            site.as(eu, "bob").reply(post, id, "answer");
+            site.as(eu, "alice").edit(post, id, "edited").is(200);
+            site.as(eu, "mod", "moderate").judge(post, id, "visible").is(200);
+        });
+
+        everywhere(0, "deleted");
+        assertThat(textsIn(site.as(us, "").get(comments(post) + "/" + id + "/replies")))
+                .containsExactly("answer");
+    }
+
+    @Test
+    void anEditInAnotherRegionDoesNotUndoAVerdict() {
+        String id = site.as(us, "alice").comment(post, "spam");
+
+        duringACut(() -> {
+            site.as(us, "mod", "moderate").judge(post, id, "filtered").is(200);
+            site.as(eu, "alice").edit(post, id, "more spam").is(200);
+        });
+
+        everywhere(0);
+    }
+
+    @Test
+    void aRetryInAnotherRegionIsOneCommentAndKeepsTheEdit() {
+        Map<String, String> body = Map.of("id", Site.newId(), "text", "once");
+
+        duringACut(() -> {
+            site.as(us, "alice").call("POST", comments(post), body).is(201);
+            site.as(us, "alice").edit(post, body.get("id"), "edited").is(200);
+            site.as(eu, "alice").call("POST", comments(post), body).is(201);
+        });
+
+        everywhere(1, "edited");
+    }
+
+    @Test
+    void aSessionCarriesTheOwnReactionAndDeletionIntoARegionThatIsCutOff() {
+        String old = site.as(us, "alice").comment(post, "old");
+        site.as(us, "alice").call("PUT", "/v1/me/likes/" + post).is(201);
+
+        duringACut(() -> {
+            Person here = site.as(us, "alice");
+            Person there = site.as(eu, "alice");
+            String header = "Likewise-Session";
+            Answer added = here.call(
+                    "POST",
+                    comments(post),
+                    Map.of("text", "new"),
+                    header,
+                    here.delete(post, old).session());
+            String session = here.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "😂"), header, added.session())
+                    .session();
+
+            assertThat(textsIn(there.get(comments(post), header, session))).isEmpty();
+            assertThat(there.texts(post)).containsExactly("old");
+            there.call("DELETE", comments(post) + "/" + added.json().get("id").asText(), Map.of(), header, session)
+                    .isProblem(503, "not-readable");
+            assertThat(there.get("/v1/posts/" + post + "/likes?with=reactions", header, session)
+                            .get("reactions")
+                            .toString())
+                    .isEqualTo("{\"😂\":1}");
+            // A plain like keeps the reaction, although only the session knows it here.
+            assertThat(there.call("PUT", "/v1/me/likes/" + post, Map.of(), header, session)
+                            .is(200)
+                            .get("mine")
+                            .toString())
+                    .isEqualTo("[\"😂\"]");
+        });
+    }
+
+    @Test
+    void reactionsFromBothSidesOfACutAddUpToThePeople() {
+        duringACut(() -> IntStream.range(0, 12).forEach(i -> {
+            // Half of the users have their home at the other node of the region.
+            JsonNode answer = site.as(us, "u" + i)
+                    .call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "❤️"))
+                    .is(201);
+            assertThat(answer.get("mine").toString()).isEqualTo("[\"❤️\"]");
+            assertThat(answer.at("/reactions/❤️").asLong()).isPositive();
+            if (i % 3 == 0) {
+                site.as(eu, "u" + i)
+                        .call("PUT", "/v1/me/likes/" + post, Map.of("reaction", "😮"))
+                        .is(201);
+            }
+        }));
+
+        for (Node node : List.of(us, sibling, eu)) {
+            eventually(() -> {
+                JsonNode read = site.as(node, "").get("/v1/posts/" + post + "/likes?with=reactions");
+                assertThat(read.get("count").asLong()).isEqualTo(12);
+                assertThat(read.get("reactions").toString()).isEqualTo("{\"❤️\":8,\"😮\":4}");
+            });
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.likewise.node.comments;
+
+import static dev.likewise.node.comments.Site.comments;
+import static dev.likewise.node.comments.Site.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.likewise.node.Node;
+import dev.likewise.node.comments.Site.Answer;
+import dev.likewise.node.comments.Site.Person;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that asks a filter. The filter says what the text or the post names, and never answers "hang". */
+class FilterHookTest {
+    private static final Queue<String> QUESTIONS = new ConcurrentLinkedQueue<>();
+    private static final Queue<HttpExchange> HANGING = new ConcurrentLinkedQueue<>();
+
+    private static HttpServer filter;
+    private static Site site;
+    private static Node node;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws IOException {
+        filter = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
+        filter.createContext("/", call -> {
+            String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            QUESTIONS.add(call.getRequestHeaders().getFirst("Authorization") + " " + question);
+            String verdict = List.of("hold", "refuse", "nonsense").stream()
+                    .filter(question::contains)
+                    .findFirst()
+                    .orElse("pass");
+            // The head comes at once, so only a deadline for the whole answer ends the wait.
+            call.sendResponseHeaders(200, 0);
+            call.getResponseBody().flush();
+            if (question.contains("hang")) {
+                HANGING.add(call);
+            } else {
+                call.getResponseBody().write(("{\"verdict\":\"" + verdict + "\"}").getBytes(StandardCharsets.UTF_8));
+                call.close();
+            }
+        });
+        filter.start();
+        Path token = Files.writeString(dir.resolve("token"), "s3cret\n");
+        site = new Site(dir);
+        node = site.start(
+                "us",
+                "us-1",
+                config -> config.with(
+                                "filter-url",
+                                "http://127.0.0.1:" + filter.getAddress().getPort() + "/check")
+                        .with("filter-token-file", token.toString())
+                        .with("filter-timeout", "2s")
+                        .with("filter-taps", "pass"));
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+        filter.stop(0);
+    }
+
+    private final String post = site.post(node, "owner");
+    private final Person alice = site.as(node, "alice");
+
+    @Test
+    void theFilterLetsPassHoldsOrRefusesAndALaterVerdictChangesThat() {
+        String fine = alice.comment(post, "fine");
+        String held = alice.comment(post, "hold");
+        alice.comment(post, "nonsense");
+        alice.tryComment(post, "refuse").isProblem(403, "refused-by-filter");
+        alice.edit(post, fine, "refuse").isProblem(403, "refused-by-filter");
+
+        assertThat(QUESTIONS)
+                .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
+                        + "\",\"user\":\"alice\",\"text\":\"fine\"}");
+        assertThat(site.as(node, "").texts(post)).containsExactly("fine");
+        site.as(node, "filter", "moderate").judge(post, held, "visible").is(200);
+        assertThat(site.as(node, "").texts(post)).containsExactly("fine", "hold");
+    }
+
+    @Test
+    void theFilterJudgesLikesButNoUnlikes() {
+        alice.call("PUT", "/v1/me/likes/" + post).is(201);
+        alice.call("PUT", "/v1/me/likes/refuse").isProblem(403, "refused-by-filter");
+        alice.call("PUT", "/v1/me/likes/hold").isProblem(403, "held-by-filter");
+        alice.call("DELETE", "/v1/me/likes/refuse").is(200);
+        assertThat(alice.get("/v1/posts/hold/likes").get("count").asLong()).isZero();
+    }
+
+    @Test
+    void anUnlikeDoesNotOvertakeALikeThatWaitsForTheFilter() {
+        String path = "/v1/me/likes/hang-" + post;
+        CompletableFuture<Answer> like = alice.send("PUT", path, Map.of());
+        eventually(() -> assertThat(QUESTIONS).anyMatch(question -> question.contains("hang-" + post)));
+
+        alice.call("DELETE", path).is(200);
+        like.join().is(201);
+        alice.call("GET", path).is(404);
+    }
+
+    @Test
+    void aFilterThatHangsSlowsNobodyElse() {
+        // More than the node has read threads, so a thread that waited for the filter would stop all reads.
+        int hanging = HANGING.size() + 40;
+        List<CompletableFuture<Answer>> waiting = IntStream.range(0, 40)
+                .mapToObj(i -> alice.send("POST", comments(post), Map.of("text", "hang")))
+                .toList();
+        eventually(() -> assertThat(HANGING).hasSizeGreaterThanOrEqualTo(hanging));
+
+        alice.comment(post, "quick");
+        assertThat(alice.count(post)).isEqualTo(1);
+        assertThat(waiting).anyMatch(answer -> !answer.isDone());
+        assertThat(waiting)
+                .allSatisfy(answer ->
+                        assertThat(answer.join().is(201).get("status").asText()).isEqualTo("pending"));
+    }
+}

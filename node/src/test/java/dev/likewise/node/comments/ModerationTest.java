@@ -1,0 +1,183 @@
+package dev.likewise.node.comments;
+
+import static dev.likewise.node.comments.Site.comments;
+import static dev.likewise.node.comments.Site.textsIn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.Node;
+import dev.likewise.node.comments.Site.Answer;
+import dev.likewise.node.comments.Site.Person;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may comment, who sees what, and who decides. */
+class ModerationTest {
+    private static Site site;
+    private static Node node;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws IOException {
+        site = new Site(dir);
+        node = site.start("us");
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+    }
+
+    private final String owner = "owner-" + Site.newId();
+    private final String post = site.post(node, owner);
+    private final Person author = site.as(node, owner);
+    private final Person alice = site.as(node, "alice");
+    private final Person bob = site.as(node, "bob");
+    private final Person reader = site.as(node, "");
+    private final Person moderator = site.as(node, "mod", "moderate");
+
+    private void settings(Map<String, ?> settings) {
+        author.call("PUT", "/v1/posts/" + post + "/comment-settings", settings).is(200);
+    }
+
+    /** The entries of the queue that belong to this test's post. */
+    private List<JsonNode> queue() {
+        return moderator
+                .get("/v1/moderation/queue?limit=50")
+                .get("comments")
+                .valueStream()
+                .filter(one -> one.get("post").asText().equals(post))
+                .toList();
+    }
+
+    @Test
+    void onlyVisibleCommentsAreCountedAndAHiddenOneStaysWithItsAuthor() {
+        String id = alice.comment(post, "hm");
+        alice.judge(post, id, "filtered").isProblem(403, "insufficient-scope");
+
+        for (String status : List.of("pending", "filtered", "restricted")) {
+            moderator.judge(post, id, status).is(200);
+            assertThat(reader.count(post)).isZero();
+            assertThat(alice.texts(post)).containsExactly("hm");
+            assertThat(textsIn(alice.get(comments(post)))).containsExactly("hm");
+            assertThat(textsIn(bob.get(comments(post)))).isEmpty();
+            assertThat(author.texts(post)).hasSize(status.equals("restricted") ? 1 : 0);
+            bob.call("GET", comments(post) + "/" + id).is(404);
+            bob.delete(post, id).is(404);
+            bob.call("POST", comments(post), Map.of("text", "x", "parent", id)).is(404);
+            assertThat(alice.get("/v1/likes?with=comments&posts=" + post).toString())
+                    .doesNotContain(id);
+        }
+        moderator.judge(post, id, "visible").is(200);
+        assertThat(bob.count(post)).isEqualTo(1);
+    }
+
+    @Test
+    void aDeletionIsFinal() {
+        String id = alice.comment(post, "gone");
+        assertThat(moderator.judge(post, id, "deleted").is(200).has("text")).isFalse();
+        moderator.judge(post, id, "visible").isProblem(409, "conflict");
+    }
+
+    @Test
+    void aBlockedUserHearsTheSameAsUnderAClosedPost() {
+        author.call("PUT", "/v1/me/blocked/bob").is(204);
+        Answer blocked = bob.tryComment(post, "x");
+        alice.comment(post, "y");
+        assertThat(author.get("/v1/me/blocked").get("users").toString()).isEqualTo("[\"bob\"]");
+        author.call("DELETE", "/v1/me/blocked/bob").is(204);
+        bob.comment(post, "z");
+        bob.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("comments", "off"))
+                .is(403);
+        settings(Map.of("comments", "off"));
+
+        blocked.isProblem(403, "comments-closed");
+        assertThat(alice.tryComment(post, "x").json()).isEqualTo(blocked.json());
+    }
+
+    @Test
+    void theTokenOrTheApplicationSaysWhoFollows() {
+        settings(Map.of("comments", "followers"));
+        Map<String, ?> vouched = Map.of("text", "x", "follower", true);
+
+        alice.tryComment(post, "x").isProblem(403, "comments-closed");
+        alice.call("POST", comments(post), vouched).isProblem(403, "insufficient-scope");
+        site.as(node, "alice", "follows:another").tryComment(post, "x").is(403);
+        site.as(node, "alice", "follows:" + owner).comment(post, "x");
+        site.as(node, "alice", "posts:write")
+                .call("POST", comments(post), vouched)
+                .is(201);
+        author.comment(post, "x");
+    }
+
+    @Test
+    void hiddenWordsFilterNewTextsAndEditsAndNoEditUndoesThat() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
+                .is(200);
+        String disguised = alice.comment(post, "buy 5PÄM");
+        String sneaky = bob.comment(post, "fine");
+        author.comment(post, "no spam, please");
+
+        assertThat(bob.edit(post, sneaky, "s.p.a.m").is(200).get("status").asText())
+                .isEqualTo("filtered");
+        assertThat(alice.edit(post, disguised, "clean").is(200).get("status").asText())
+                .isEqualTo("filtered");
+        assertThat(reader.texts(post)).containsExactly("no spam, please");
+        assertThat(queue()).hasSize(2);
+    }
+
+    @Test
+    void thePostsAuthorApprovesRestrictedCommentsButNoOthers() {
+        author.call("PUT", "/v1/me/restricted/bob").is(204);
+        String restricted = bob.comment(post, "restricted");
+        settings(Map.of("approve_first", true));
+        String filtered = alice.comment(post, "filtered");
+        assertThat(reader.count(post)).isZero();
+        moderator.judge(post, filtered, "filtered").is(200);
+
+        bob.judge(post, restricted, "visible").is(403);
+        author.judge(post, filtered, "visible").is(404);
+        author.judge(post, restricted, "visible").is(200);
+        assertThat(reader.texts(post)).containsExactly("restricted");
+    }
+
+    @Test
+    void aReportQueuesACommentOnceAndAVerdictTakesItOut() {
+        String id = alice.reply(post, alice.comment(post, "top"), "rude");
+        String reports = comments(post) + "/" + id + "/reports";
+        bob.call("POST", reports, Map.of("reason", "rude")).is(204);
+        bob.call("POST", reports, Map.of("reason", "rude")).is(204);
+        author.call("POST", reports).is(204);
+
+        bob.call("GET", "/v1/moderation/queue").is(403);
+        assertThat(queue()).singleElement().satisfies(entry -> {
+            assertThat(entry.get("reports").asLong()).isEqualTo(2);
+            assertThat(entry.get("reasons").toString()).isEqualTo("[\"rude\"]");
+        });
+        reader.call("PUT", "/v1/admin/comments/" + id + "/status", Map.of("status", "visible"))
+                .is(200);
+        bob.call("POST", reports).is(204);
+        assertThat(queue()).isEmpty();
+        moderator.judge(post, id, "pending").is(200);
+        assertThat(queue()).hasSize(1);
+    }
+
+    @Test
+    void usersAndAddressesHaveLimits(@TempDir Path dir) throws IOException {
+        try (Site strict = new Site(dir)) {
+            Node limited = strict.start(
+                    "us", "us-1", config -> config.with("rate-comments", "2").with("rate-comments-address", "3"));
+            strict.as(limited, "a").comment("p", "1");
+            strict.as(limited, "a").comment("p", "2");
+            strict.as(limited, "a").tryComment("p", "3").isProblem(429, "too-many-requests");
+            strict.as(limited, "b").comment("p", "3");
+            strict.as(limited, "c").tryComment("p", "4").isProblem(429, "too-many-requests");
+            strict.as(limited, "a").call("PUT", "/v1/me/likes/p").is(201);
+        }
+    }
+}

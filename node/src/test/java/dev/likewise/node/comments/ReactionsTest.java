@@ -1,0 +1,133 @@
+package dev.likewise.node.comments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.node.Node;
+import dev.likewise.node.comments.Site.Answer;
+import dev.likewise.node.comments.Site.Person;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reactions, shares and saves on one node. */
+class ReactionsTest {
+    private static Site site;
+    private static Node node;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws IOException {
+        site = new Site(dir);
+        node = site.start("us");
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+    }
+
+    private final String owner = "owner-" + Site.newId();
+    private final String post = site.post(node, owner);
+    private final Person author = site.as(node, owner);
+    private final Person alice = site.as(node, "alice");
+    private final Person bob = site.as(node, "bob");
+    private final Person reader = site.as(node, "");
+
+    private Answer react(Person person, String reaction) {
+        return person.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", reaction));
+    }
+
+    private JsonNode read(Person person) {
+        return person.get("/v1/posts/" + post + "/likes?with=reactions,shares");
+    }
+
+    @Test
+    void aChangeOfTheReactionMovesTheUserAndKeepsTheCount() {
+        assertThat(bob.call("PUT", "/v1/me/likes/" + post).is(201).has("reactions"))
+                .isFalse();
+        react(alice, "👍").is(201);
+
+        JsonNode changed = react(alice, "❤").is(200);
+        assertThat(changed.get("changed").asBoolean()).isTrue();
+        assertThat(changed.get("count").asLong()).isEqualTo(2);
+        assertThat(changed.get("reactions").toString()).isEqualTo("{\"👍\":1,\"❤️\":1}");
+        assertThat(react(alice, "❤️").is(200).get("changed").asBoolean()).isFalse();
+        assertThat(alice.call("PUT", "/v1/me/likes/" + post).is(200).get("mine").toString())
+                .isEqualTo("[\"❤️\"]");
+        assertThat(alice.call("DELETE", "/v1/me/likes/" + post)
+                        .is(200)
+                        .get("reactions")
+                        .toString())
+                .isEqualTo("{\"👍\":1}");
+        assertThat(read(alice).get("mine")).isEmpty();
+    }
+
+    @Test
+    void anUnknownReactionAndAReactionInAnUnlikeAreRefused() {
+        react(alice, "🦆").isProblem(400, "bad-request");
+        alice.call("DELETE", "/v1/me/likes/" + post, Map.of("reaction", "👍")).isProblem(400, "bad-request");
+    }
+
+    @Test
+    void anIdempotencyKeyBelongsToOneReaction() {
+        String path = "/v1/me/likes/" + post;
+        alice.call("PUT", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
+                .is(201);
+        react(alice, "😢").is(200);
+
+        alice.call("PUT", path, Map.of("reaction", "😂"), "Idempotency-Key", post)
+                .is(201);
+        alice.call("PUT", path, Map.of("reaction", "😡"), "Idempotency-Key", post)
+                .is(422);
+        assertThat(read(reader).get("reactions").toString()).isEqualTo("{\"😢\":1}");
+    }
+
+    @Test
+    void aHiddenCountHidesReactionsAndShares() {
+        site.as(node, "app", "posts:write")
+                .call("PUT", "/v1/posts/" + post + "/settings", Map.of("author", owner, "hide_count", true))
+                .is(200);
+
+        assertThat(react(alice, "😂").is(201).has("reactions")).isFalse();
+        assertThat(alice.call("PUT", "/v1/me/shares/" + post).is(200).has("shares"))
+                .isFalse();
+        assertThat(read(alice).fieldNames()).toIterable().contains("mine").doesNotContain("reactions", "shares");
+        assertThat(read(author).get("reactions").toString()).isEqualTo("{\"😂\":1}");
+    }
+
+    @Test
+    void aPostCanAllowSeveralReactions() {
+        String laugh = "/v1/posts/" + post + "/reactions/%F0%9F%98%82";
+        alice.call("PUT", laugh).isProblem(409, "conflict");
+        author.call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("several_reactions", true))
+                .is(200);
+
+        react(alice, "😂").isProblem(409, "conflict");
+        alice.call("PUT", laugh).is(200);
+        bob.call("PUT", laugh).is(200);
+        JsonNode both = alice.call("PUT", "/v1/posts/" + post + "/reactions/%F0%9F%91%8D")
+                .is(200);
+        assertThat(both.get("reactions").toString()).isEqualTo("{\"👍\":1,\"😂\":2}");
+        assertThat(both.get("mine").toString()).isEqualTo("[\"👍\",\"😂\"]");
+        assertThat(alice.call("DELETE", laugh).is(200).get("mine").toString()).isEqualTo("[\"👍\"]");
+    }
+
+    @Test
+    void sharesAreCountedAndSavesArePrivate() {
+        author.call("PUT", "/v1/me/shares/" + post).is(200);
+        author.call("PUT", "/v1/me/shares/" + post).is(200);
+        author.call("PUT", "/v1/me/saves/" + post).is(200);
+
+        assertThat(read(reader).get("shares").asLong()).isEqualTo(1);
+        assertThat(read(bob).get("saved").asBoolean()).isFalse();
+        assertThat(read(author).get("saved").asBoolean()).isTrue();
+        assertThat(author.get("/v1/me/saves").at("/posts/0/post").asText()).isEqualTo(post);
+        author.call("DELETE", "/v1/me/saves/" + post).is(200);
+        assertThat(author.get("/v1/me/saves").get("posts")).isEmpty();
+        assertThat(author.get("/v1/me/shares").get("posts")).hasSize(1);
+    }
+}

@@ -88,7 +88,7 @@ class FilterHookTest {
 
         assertThat(QUESTIONS)
                 .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
-                        + "\",\"user\":\"alice\",\"text\":\"fine\"}");
+                        + "\",\"user\":\"alice\",\"text\":\"fine\",\"status\":\"visible\"}");
         assertThat(site.as(node, "").texts(post)).containsExactly("fine");
         site.as(node, "filter", "moderate").judge(post, held, "visible").is(200);
         assertThat(site.as(node, "").texts(post)).containsExactly("fine", "hold");

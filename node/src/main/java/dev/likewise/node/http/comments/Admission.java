@@ -86,6 +86,7 @@ final class Admission {
                             }
                             json.writeStringField("user", discussion.viewer());
                             json.writeStringField("text", draft.text());
+                            json.writeStringField("status", byAuthor.label());
                         },
                         asker,
                         verdict -> then.accept(verdict == Verdict.HOLD ? Status.PENDING : byAuthor));

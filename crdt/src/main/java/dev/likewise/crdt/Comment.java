@@ -3,6 +3,7 @@ package dev.likewise.crdt;
 import dev.likewise.crdt.CountingRule.Change;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A comment, and the four ways to change one. A comment is one register: its status is the register's kind, and all
@@ -139,8 +140,30 @@ public record Comment(Status status, String author, String text, String mention,
                 .flatMap(held -> judge(Status.DELETED).apply(old, stamp));
     }
 
-    private static Optional<Comment> living(Register register) {
-        return in(register).filter(held -> held.status != Status.DELETED);
+    /** Takes a forgotten user out of a reply's mention. The rank stays, so no verdict is lost. */
+    public static Change unmention(String user) {
+        return (old, stamp) -> living(old)
+                .filter(held -> held.mention.equals(user))
+                .map(held -> new Comment(held.status, held.author, held.text, "", held.editedMillis)
+                        .replace(old, old.body().rank(), stamp));
+    }
+
+    /** As {@link #in}; also empty for a deleted comment, and for a damaged one, because a step must not throw. */
+    public static Optional<Comment> living(Register register) {
+        try {
+            return in(register).filter(held -> held.status != Status.DELETED);
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** The time in an id, which is a UUID of version 7; {@link HybridTimestamp#ZERO} for any other text. */
+    public static HybridTimestamp timeIn(String id) {
+        try {
+            return HybridTimestamp.ofMicros((UUID.fromString(id).getMostSignificantBits() >>> 16) * 1_000);
+        } catch (IllegalArgumentException | ArithmeticException noId) {
+            return HybridTimestamp.ZERO;
+        }
     }
 
     /** The rank of a verdict is its time. So the later of two verdicts wins, whatever edits follow them. */

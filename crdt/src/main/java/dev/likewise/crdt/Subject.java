@@ -33,6 +33,11 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         return post(Relation.COMMENT_PREFIX + comment);
     }
 
+    /** Whether {@link #likesOfComment} has made this subject. */
+    public boolean isLikesOfComment() {
+        return relation == Relation.LIKE && id.startsWith(Relation.COMMENT_PREFIX);
+    }
+
     @Override
     public int compareTo(Subject other) {
         int byRelation = Integer.compare(relation, other.relation);

@@ -3,7 +3,13 @@ package dev.likewise.node;
 import static dev.likewise.node.TestCluster.count;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -11,6 +17,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Erasures.State;
 import dev.likewise.node.api.Erasures.Traces;
 import dev.likewise.node.api.Faults.LinkFault;
@@ -29,7 +36,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,6 +55,9 @@ class ForgettingTest {
     private static final String USER = "0-Zq7xKv93LmWp";
     private static final String POST = "zz-Hd4Rt82YbNc";
 
+    /** Stands in each text that must go. */
+    private static final String TEXT = "Wq3nB8sVx1Ko";
+
     private static final Erasure OF_USER = new Erasure(Erasure.Kind.USER, USER);
     private static final Erasure OF_POST = new Erasure(Erasure.Kind.POST, POST);
     private static final List<Erasure> BOTH = List.of(OF_USER, OF_POST);
@@ -56,6 +68,7 @@ class ForgettingTest {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Node> nodes = new ArrayList<>();
+    private Duration clocksAhead = Duration.ZERO;
     private TestCluster cluster;
     private Node us;
     private Node eu;
@@ -98,6 +111,19 @@ class ForgettingTest {
         DatedTaps.write(eu.taps(), List.of(new Dated(RegisterKey.base(POST), 500, HybridTimestamp.ofMicros(1))));
         RegisterKey adoption = new RegisterKey(new Subject(Relation.ADOPTED_BY, USER), "mark");
         DatedTaps.write(eu.taps(), List.of(new Dated(adoption, 1, HybridTimestamp.ofMicros(1))));
+        RegisterKey own = comment(us, Subject.comments("p1"), USER, TEXT, "");
+        RegisterKey other = comment(eu, Subject.comments("p1"), "stays", "hello", "");
+        Subject thread = Subject.replies(other.member());
+        RegisterKey reply = comment(ap, thread, USER, TEXT, "");
+        RegisterKey answer = comment(eu, thread, "stays", "well said", USER);
+        RegisterKey underPost = comment(eu, Subject.comments(POST), "u1", TEXT, "");
+        RegisterKey replyUnderPost = comment(us, Subject.replies(underPost.member()), "u2", TEXT, "");
+        List<RegisterKey> rows = new ArrayList<>(rowsAround(own, other, replyUnderPost));
+        for (RegisterKey row : rows) {
+            DatedTaps.change(eu.taps(), Map.of(row, CountingRule.put(0, Body.of(0, Ids.utf8(TEXT)))));
+        }
+        // The index may name a comment of another user.
+        put(us, key(Relation.WROTE, USER, other.member()));
         cluster.awaitConverged();
         // A backup flushes, so the names are in table files too.
         for (Node node : nodes) {
@@ -106,14 +132,25 @@ class ForgettingTest {
         cutOff(true);
         send(ap, "POST", "/v1/posts/before/likes", USER, "");
 
+        assertThat(us.erasures().look(BOTH).toCompletableFuture().get().erasures())
+                .extracting(Erasures.Progress::comments)
+                .containsExactly(2L, 1L);
         long stated = us.erasures().order(BOTH).toCompletableFuture().get().goneWithinMs();
 
         assertThat(stated).isEqualTo(Duration.ofDays(16).toMillis());
         eventually(() -> assertThat(List.of(count(eu, "p0"), count(eu, "p1"), count(eu, "p2"), count(eu, POST)))
                 .containsExactly(0L, 1L, 0L, 0L));
+        eventually(() -> assertThat(commentsAt(eu, own, reply, underPost, replyUnderPost))
+                .containsOnly(Comment.DELETED));
+        eventually(() -> assertThat(commentsAt(eu, answer).get(0).mention()).isEmpty());
         moveClocks(DAY);
         eventually(() -> send(ap, "POST", "/v1/posts/meanwhile/likes", USER, ""));
         send(ap, "POST", "/v1/posts/" + POST + "/likes", "u9", "");
+        RegisterKey late = comment(ap, Subject.comments("p2"), USER, TEXT, "");
+        RegisterKey lateAnswer = comment(ap, thread, "stays", "well said", USER);
+        RegisterKey lateReply = comment(ap, replyUnderPost.subject(), "u9", TEXT, "");
+        DatedTaps.change(ap.taps(), Map.of(own, Comment.edit(USER, TEXT + "!", Status.VISIBLE)));
+        rows.addAll(List.of(underPost, replyUnderPost, lateReply, key(Relation.WROTE, "u9", lateReply.member())));
         eventually(() -> assertThat(us.view().freshness().behind()).containsExactly("ap"));
         assertThat(states(us)).containsOnly(State.OPEN);
 
@@ -127,6 +164,16 @@ class ForgettingTest {
             assertThat(node.reads().rowsOf(USER, Relation.LIKE, Optional.empty(), 10))
                     .isEmpty();
             assertThat(feed(node)).contains(USER, POST);
+            eventually(() -> {
+                assertThat(node.reads().registers(rows))
+                        .noneMatch(stored -> stored.register().present());
+                assertThat(commentsAt(node, own, reply, late)).containsOnly(Comment.DELETED);
+                assertThat(commentsAt(node, answer, lateAnswer))
+                        .containsOnly(new Comment(Status.VISIBLE, "stays", "well said"));
+                assertThat(node.reads().columns(own.subject()).count(Status.VISIBLE.kind()))
+                        .isOne();
+            });
+            assertThat(commentsAt(node, other)).containsExactly(new Comment(Status.VISIBLE, "stays", "hello"));
         }
         assertThat(filesWithAName(dir.resolve("us"))).isNotEmpty();
 
@@ -137,6 +184,9 @@ class ForgettingTest {
                                 RegisterKey.like("meanwhile", USER),
                                 RegisterKey.like("p1", USER),
                                 RegisterKey.like(POST, "u9"),
+                                underPost,
+                                lateReply,
+                                key(Relation.WROTE, USER, late.member()),
                                 OF_USER.order(),
                                 OF_POST.order())))
                 .allMatch(stored -> stored.isNone())));
@@ -203,6 +253,8 @@ class ForgettingTest {
         cutOff(true);
         send(ap, "POST", "/v1/posts/p1/likes", USER, "");
         send(ap, "POST", "/v1/posts/p1/likes", "stays", "");
+        RegisterKey lost = comment(ap, Subject.comments("p1"), USER, TEXT, "");
+        RegisterKey answer = comment(ap, Subject.replies(lost.member()), "stays", "well said", USER);
         us.erasures().order(List.of(OF_USER)).toCompletableFuture().get();
 
         us.retirements().retire(retired).toCompletableFuture().get();
@@ -217,12 +269,53 @@ class ForgettingTest {
         assertThat(us.reads().members(new Subject(Relation.LIKE, "p1"), "", 10))
                 .extracting(liker -> liker.member())
                 .containsExactly("stays");
+        assertThat(commentsAt(us, lost, answer))
+                .containsExactly(Comment.DELETED, new Comment(Status.VISIBLE, "stays", "well said"));
         assertThat(ap.erasures()
                         .audit(List.of(OF_USER.receipt()), false)
                         .toCompletableFuture()
                         .get()
                         .setAside())
                 .isOne();
+    }
+
+    @Test
+    void aRetiredNodeDoesNotBringBackTheRepliesOfAForgottenPost() throws Exception {
+        ReplicaId retired = ap.view().self();
+        RegisterKey top = comment(us, Subject.comments(POST), "u1", TEXT, "");
+        cluster.awaitConverged();
+        cutOff(true);
+        RegisterKey reply = comment(ap, Subject.replies(top.member()), "u2", TEXT, "");
+        RegisterKey like = new RegisterKey(Subject.likesOfComment(reply.member()), "u3");
+        put(ap, like);
+        RegisterKey stays = comment(ap, Subject.comments("p1"), "u2", "hello", "");
+        us.erasures().order(List.of(OF_POST)).toCompletableFuture().get();
+        us.retirements().retire(retired).toCompletableFuture().get();
+        eventually(() -> assertThat(states(us).get(1)).isEqualTo(State.REMOVED));
+
+        cutOff(false);
+
+        eventually(() -> assertThat(dir.resolve("ap/set-aside/" + retired.incarnation() + "/report.jsonl"))
+                .exists());
+        cluster.awaitConverged();
+        assertThat(us.reads().registers(List.of(stays, top, reply, like, key(Relation.WROTE, "u2", reply.member()))))
+                .extracting(stored -> stored.register().present())
+                .containsExactly(true, false, false, false, false);
+    }
+
+    @Test
+    void theTombstoneOfACommentIsNewerThanItsIdAndAnAuditFindsANameInABody() throws Exception {
+        RegisterKey ahead = new RegisterKey(Subject.comments(POST), idAt(System.currentTimeMillis() + 50_000));
+        HybridTimestamp made = Comment.timeIn(ahead.member());
+        DatedTaps.change(us.taps(), Map.of(ahead, new Comment(Status.VISIBLE, "u1", TEXT, USER, 0).add(made)));
+        assertThat(traces(us).get(0).rows()).as("the register and its record").isEqualTo(2);
+
+        us.erasures().order(List.of(OF_POST)).toCompletableFuture().get();
+
+        eventually(() -> assertThat(states(us).get(1)).isEqualTo(State.REMOVED));
+        Register tombstone = us.reads().registers(List.of(ahead)).get(0).register();
+        assertThat(tombstone.isTombstone()).isTrue();
+        assertThat(tombstone.stamp().time()).isGreaterThan(made);
     }
 
     @Test
@@ -244,6 +337,58 @@ class ForgettingTest {
         eventually(() -> assertThat(count(ap, "p0")).isZero());
     }
 
+    /** One register of each relation that names the user or the post, or hangs on one of their comments. */
+    private static List<RegisterKey> rowsAround(RegisterKey own, RegisterKey other, RegisterKey underPost) {
+        List<RegisterKey> rows = new ArrayList<>(List.of(
+                key(Relation.PINNED, "p1", own.member()),
+                key(Relation.PINNED, POST, underPost.subject().id()),
+                key(Relation.COMMENT_SETTINGS, POST, Relation.FLAG),
+                key(Relation.HIDDEN_WORDS, USER, Relation.FLAG),
+                key(Relation.REPORT, other.member(), USER),
+                new RegisterKey(Subject.likesOfComment(other.member()), USER),
+                new RegisterKey(Subject.likesOfComment(underPost.member()), "u1")));
+        for (RegisterKey comment : List.of(own, underPost)) {
+            rows.add(key(Relation.REPORT, comment.member(), "u1"));
+            rows.add(key(Relation.QUEUE, Relation.FLAG, comment.member()));
+        }
+        for (int relation : List.of(Relation.BLOCKS, Relation.RESTRICTS)) {
+            rows.addAll(List.of(key(relation, USER, "u1"), key(relation, "u1", USER)));
+        }
+        for (int relation : List.of(Relation.SHARE, Relation.SAVE, Relation.REACTION, Relation.REACTION + 31)) {
+            rows.addAll(List.of(key(relation, POST, "u1"), key(relation, "p1", USER)));
+        }
+        return rows;
+    }
+
+    private static RegisterKey key(int relation, String subject, String member) {
+        return new RegisterKey(new Subject(relation, subject), member);
+    }
+
+    private static void put(Node node, RegisterKey key) throws Exception {
+        DatedTaps.change(node.taps(), Map.of(key, CountingRule.put(0, Body.NONE)));
+    }
+
+    /** Writes a comment and its row in the index. The id has the node's time, which the tests move. */
+    private RegisterKey comment(Node node, Subject under, String author, String text, String mention) throws Exception {
+        String id = idAt(System.currentTimeMillis() + clocksAhead.toMillis());
+        RegisterKey key = new RegisterKey(under, id);
+        put(node, key(Relation.WROTE, author, id));
+        DatedTaps.change(
+                node.taps(),
+                Map.of(key, new Comment(Status.VISIBLE, author, text, mention, 0).add(Comment.timeIn(id))));
+        return key;
+    }
+
+    private static String idAt(long millis) {
+        return new UUID(millis << 16 | 0x7000, UUID.randomUUID().getLeastSignificantBits()).toString();
+    }
+
+    private static List<Comment> commentsAt(Node node, RegisterKey... keys) {
+        return node.reads().registers(List.of(keys)).stream()
+                .map(stored -> Comment.in(stored.register()).orElseThrow())
+                .toList();
+    }
+
     private void cutOff(boolean cut) {
         cut(ap, "us", cut);
         cut(ap, "eu", cut);
@@ -260,6 +405,7 @@ class ForgettingTest {
     }
 
     private void moveClocks(Duration ahead) {
+        clocksAhead = ahead;
         nodes.forEach(node -> node.faults().orElseThrow().setClockOffsetMillis(ahead.toMillis()));
     }
 
@@ -315,7 +461,7 @@ class ForgettingTest {
 
     /** Searches the bytes, also for the hexadecimal form that RocksDB's own log uses. */
     private static List<Path> filesWithAName(Path root) throws IOException {
-        List<String> forms = Stream.of(USER, POST)
+        List<String> forms = Stream.of(USER, POST, TEXT)
                 .flatMap(name -> Stream.of(
                         name, HexFormat.of().withUpperCase().formatHex(name.getBytes(StandardCharsets.UTF_8))))
                 .toList();

@@ -50,9 +50,9 @@ public abstract class EraseCommand extends ClientCommand {
         List<Erasure> erasures = erasures();
         AdminClient node = adminClient("one node takes the order, and tells the others");
         Orders before = ask(node, erasures, true);
-        String what = Text.count(likes(before), "like") + " of " + names(erasures);
+        String what = things(before) + " of " + names(erasures);
         long unknown = before.erasures().stream()
-                .filter(one -> one.likes() == 0 && one.state() == State.UNKNOWN)
+                .filter(one -> one.likes() + one.comments() == 0 && one.state() == State.UNKNOWN)
                 .count();
         if (unknown > 0) {
             output.warning("this node has no like of " + Text.count(unknown, "name") + ": check the spelling");
@@ -68,7 +68,8 @@ public abstract class EraseCommand extends ClientCommand {
         Orders after = new Polling(shell.time(), timeoutOr(WAIT))
                 .until(
                         now -> hasEnded(now)
-                                || (likes(now) == 0 && !now.behind().isEmpty()),
+                                || (likes(now) + comments(now) == 0
+                                        && !now.behind().isEmpty()),
                         () -> ask(node, erasures, true));
         if (output.isJson()) {
             output.json(json(before, after, false));
@@ -102,6 +103,15 @@ public abstract class EraseCommand extends ClientCommand {
         return orders.erasures().stream().mapToLong(Progress::likes).sum();
     }
 
+    private static long comments(Orders orders) {
+        return orders.erasures().stream().mapToLong(Progress::comments).sum();
+    }
+
+    private static String things(Orders orders) {
+        return Text.count(likes(orders), "like")
+                + (comments(orders) == 0 ? "" : " and " + Text.count(comments(orders), "comment"));
+    }
+
     private static boolean hasEnded(Orders orders) {
         return orders.erasures().stream().allMatch(one -> one.state() == State.REMOVED);
     }
@@ -120,9 +130,8 @@ public abstract class EraseCommand extends ClientCommand {
     private static void print(Output output, String what, Orders orders, String audit) {
         if (hasEnded(orders)) {
             output.verdict(true, "removed " + what);
-        } else if (likes(orders) > 0) {
-            output.verdict(
-                    false, "the node still removes " + Text.count(likes(orders), "like") + "; it goes on by itself");
+        } else if (likes(orders) + comments(orders) > 0) {
+            output.verdict(false, "the node still removes " + things(orders) + "; it goes on by itself");
         } else {
             String away = orders.behind().isEmpty() ? "a node" : String.join(", ", orders.behind());
             output.verdict(false, "removed " + what + ", but not in " + away + ", which is away");
@@ -139,6 +148,7 @@ public abstract class EraseCommand extends ClientCommand {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("dry_run", dryRun);
         json.put("likes", likes(before));
+        json.put("comments", comments(before));
         json.put("ended", hasEnded(after));
         json.put("behind", after.behind());
         json.put("gone_within_ms", after.goneWithinMs());
@@ -161,8 +171,9 @@ public abstract class EraseCommand extends ClientCommand {
     /** {@code likewise forget}. */
     @Command(
             name = "forget",
-            description = "Removes all likes and settings of a user (--user) or a post (--post), in all regions."
-                    + " Later the name also leaves logs, feeds and files; see docs/forgetting.md." + EXIT_CODES,
+            description =
+                    "Removes all likes, comments and settings of a user (--user) or a post (--post), in all regions."
+                            + " Later the name also leaves logs, feeds and files; see docs/forgetting.md." + EXIT_CODES,
             footer = {
                 "",
                 "Examples:",

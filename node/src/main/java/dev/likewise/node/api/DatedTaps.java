@@ -1,11 +1,14 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.CountingRule.Change;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -25,11 +28,22 @@ public final class DatedTaps {
      *     changes nothing.
      */
     public static List<TapResult> write(Taps taps, List<Dated> all) throws InterruptedException {
+        return submit(taps, all.stream().map(Pending::new).toList());
+    }
+
+    /** As {@link #write}, for changes that depend on their registers. They get the time of day. */
+    public static void change(Taps taps, Map<RegisterKey, Change> all) throws InterruptedException {
+        submit(
+                taps,
+                all.entrySet().stream()
+                        .map(one -> new Pending(one.getKey(), one.getValue()))
+                        .toList());
+    }
+
+    private static List<TapResult> submit(Taps taps, List<Pending> all) throws InterruptedException {
         List<TapResult> results = new ArrayList<>(all.size());
         while (results.size() < all.size()) {
-            List<Pending> group = all.subList(results.size(), Math.min(all.size(), results.size() + WINDOW)).stream()
-                    .map(Pending::new)
-                    .toList();
+            List<Pending> group = all.subList(results.size(), Math.min(all.size(), results.size() + WINDOW));
             int taken = taps.submit(group);
             if (taken == 0) {
                 throw new NotWrittenException(taps.refusal().orElse("the node has too many taps to take"));
@@ -54,6 +68,10 @@ public final class DatedTaps {
         private static final Executor AT_ONCE = Runnable::run;
 
         private final CompletableFuture<TapResult> result = new CompletableFuture<>();
+
+        Pending(RegisterKey key, Change change) {
+            super(key, change);
+        }
 
         Pending(Dated tap) {
             super(tap);

@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
@@ -12,8 +13,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +33,44 @@ public record Erasure(Kind kind, String id) {
     /** The form of a receipt. */
     public static final Pattern RECEIPT = Pattern.compile("(user|post)-[0-9a-f]{32}");
 
+    /** The relations whose subjects are posts. */
+    public static final Set<Integer> OF_POST = andReactions(
+            Relation.LIKE,
+            Relation.AUTHOR,
+            Relation.HIDES_COUNT,
+            Relation.COMMENT,
+            Relation.PINNED,
+            Relation.COMMENT_SETTINGS,
+            Relation.SHARE,
+            Relation.SAVE);
+
+    /** The relations whose subjects are users. */
+    public static final Set<Integer> OF_USER = Set.of(
+            Relation.HIDES_COUNTS,
+            Relation.ADOPTED_BY,
+            Relation.WROTE,
+            Relation.HIDDEN_WORDS,
+            Relation.BLOCKS,
+            Relation.RESTRICTS);
+
+    /** The relations whose members are users. */
+    public static final Set<Integer> WITH_USERS = andReactions(
+            Relation.LIKE,
+            Relation.AUTHOR,
+            Relation.BLOCKS,
+            Relation.RESTRICTS,
+            Relation.REPORT,
+            Relation.SHARE,
+            Relation.SAVE);
+
     private static final int HASH_BYTES = 16;
+
+    private static Set<Integer> andReactions(int... relations) {
+        return IntStream.concat(
+                        IntStream.of(relations), IntStream.range(Relation.REACTION, Relation.REACTION + Register.KINDS))
+                .boxed()
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
     /** What is forgotten. */
     public enum Kind {
@@ -64,23 +105,33 @@ public record Erasure(Kind kind, String id) {
 
     /** The user or the post that a subject names, if any. */
     public static List<Erasure> namedBy(Subject subject) {
-        return switch (subject.relation()) {
-            case Relation.LIKE, Relation.AUTHOR, Relation.HIDES_COUNT -> List.of(new Erasure(Kind.POST, subject.id()));
-            case Relation.HIDES_COUNTS, Relation.ADOPTED_BY -> List.of(new Erasure(Kind.USER, subject.id()));
-            default -> List.of();
-        };
+        if (OF_POST.contains(subject.relation())) {
+            return List.of(new Erasure(Kind.POST, subject.id()));
+        }
+        return OF_USER.contains(subject.relation()) ? List.of(new Erasure(Kind.USER, subject.id())) : List.of();
     }
 
     /** The users and posts that a key names. */
     public static List<Erasure> namedBy(RegisterKey key) {
         Subject subject = key.subject();
         List<Erasure> named = new ArrayList<>(namedBy(subject));
-        if (subject.relation() == Relation.LIKE
-                || subject.relation() == Relation.AUTHOR
-                || subject.equals(Kind.USER.orders())) {
+        if (WITH_USERS.contains(subject.relation()) || subject.equals(Kind.USER.orders())) {
             named.add(new Erasure(Kind.USER, key.member()));
         } else if (subject.equals(Kind.POST.orders())) {
             named.add(new Erasure(Kind.POST, key.member()));
+        }
+        return named;
+    }
+
+    /** As {@link #namedBy(RegisterKey)}, with the author of a comment and the user whom it mentions. */
+    public static List<Erasure> namedBy(RegisterKey key, Register register) {
+        List<Erasure> named = namedBy(key);
+        if (Relation.holdsComments(key.subject().relation())) {
+            Comment.living(register).stream()
+                    .flatMap(comment -> Stream.of(comment.author(), comment.mention()))
+                    .filter(user -> !user.isEmpty())
+                    .distinct()
+                    .forEach(user -> named.add(new Erasure(Kind.USER, user)));
         }
         return named;
     }
@@ -90,14 +141,20 @@ public record Erasure(Kind kind, String id) {
      * test takes the tap's key and time, and may read the disk. Make a new one for each batch of taps.
      */
     public static BiPredicate<RegisterKey, HybridTimestamp> forgotten(Reads reads) {
-        if (Stream.of(RECEIPTS, Kind.USER.orders(), Kind.POST.orders())
-                .allMatch(subject -> reads.columns(subject).isEmpty())) {
+        if (!isAnyIn(reads)) {
             return (key, time) -> false;
         }
         return (key, time) -> namedBy(key).stream().anyMatch(erasure -> erasure.covers(reads, time));
     }
 
-    private boolean covers(Reads reads, HybridTimestamp time) {
+    /** Whether the cluster has ever had an order to forget. May read the disk. */
+    public static boolean isAnyIn(Reads reads) {
+        return Stream.of(RECEIPTS, Kind.USER.orders(), Kind.POST.orders())
+                .anyMatch(subject -> !reads.columns(subject).isEmpty());
+    }
+
+    /** Whether what this name has got at some time is forgotten. May read the disk. */
+    public boolean covers(Reads reads, HybridTimestamp time) {
         // In this order, because the receipt is written before the order ends.
         List<StoredRegister> found = reads.registers(List.of(order(), receiptKey(receipt())));
         Register receipt = found.get(1).register();

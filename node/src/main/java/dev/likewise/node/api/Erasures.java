@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.node.json.JsonText.Omit;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -55,8 +56,13 @@ public interface Erasures {
      * One erasure.
      *
      * @param likes how many likes this node still has of the user or the post
+     * @param comments how many comments are not deleted yet; of a post, only the top comments
      */
-    record Progress(String receipt, State state, long likes) {}
+    record Progress(
+            String receipt,
+            State state,
+            long likes,
+            @Omit(when = "0") long comments) {}
 
     /**
      * The answer of {@code POST /v1/admin/erasures:audit}.

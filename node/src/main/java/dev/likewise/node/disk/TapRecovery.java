@@ -6,10 +6,16 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.SerializedString;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasure.Kind;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.store.RocksNodeStore;
@@ -32,7 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +98,7 @@ public final class TapRecovery implements AutoCloseable {
                         old.identity().replica(),
                         engine.store().shard(shard),
                         engine.store().shard(shard).state());
-                if (!takeAll(unsent, report)) {
+                if (!takeAll(unsent, new Forgotten(engine.reads(), old), report)) {
                     return false;
                 }
                 report.unjudged(shard, unsent.unjudged());
@@ -107,14 +113,16 @@ public final class TapRecovery implements AutoCloseable {
         }
     }
 
-    private boolean takeAll(LostTaps unsent, TapRecoveryReport report) throws InterruptedException {
+    private boolean takeAll(LostTaps unsent, Forgotten forgotten, TapRecoveryReport report)
+            throws InterruptedException {
         Batch batch = new Batch(report);
         for (Optional<List<LostTaps.Tap>> taps = unsent.next(); taps.isPresent(); taps = unsent.next()) {
-            BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(engine.reads());
+            boolean any = Erasure.isAnyIn(engine.reads());
             for (LostTaps.Tap tap : taps.get()) {
-                if (forgotten.test(tap.key(), tap.stamp().time())) {
+                Optional<LostTaps.Tap> left = any ? forgotten.leftOf(tap) : Optional.of(tap);
+                if (left.isEmpty()) {
                     report.forgotten();
-                } else if (!batch.take(tap)) {
+                } else if (!batch.take(left.get())) {
                     return false;
                 }
             }
@@ -134,6 +142,63 @@ public final class TapRecovery implements AutoCloseable {
             running.join(STOP_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Keeps forgotten users and posts out of the taps of an old store. */
+    private record Forgotten(Reads reads, RocksNodeStore old) {
+        /** The tap without forgotten names; empty if nothing of it may come back. */
+        Optional<LostTaps.Tap> leftOf(LostTaps.Tap tap) {
+            RegisterKey key = tap.key();
+            boolean isComment = Relation.holdsComments(key.subject().relation());
+            // A late verdict does not make an old comment new.
+            HybridTimestamp time =
+                    isComment ? tap.register().since() : tap.stamp().time();
+            Stream<Erasure> posts = commentOf(key).flatMap(this::postsOf).map(post -> new Erasure(Kind.POST, post));
+            if (Stream.concat(Erasure.namedBy(key).stream(), posts).anyMatch(name -> name.covers(reads, time))) {
+                return Optional.empty();
+            }
+            Optional<Comment> comment = isComment ? Comment.living(tap.register()) : Optional.empty();
+            // A deleted comment still comes back, because it keeps the place of other users' replies.
+            Stamp next = new Stamp(tap.stamp().time().next(), tap.stamp().replica());
+            return comment.flatMap(held -> withoutUsers(held, time))
+                    .flatMap(change -> change.apply(tap.register(), next))
+                    .map(register -> new LostTaps.Tap(key, register))
+                    .or(() -> Optional.of(tap));
+        }
+
+        private Optional<Change> withoutUsers(Comment comment, HybridTimestamp time) {
+            if (new Erasure(Kind.USER, comment.author()).covers(reads, time)) {
+                return Optional.of(Comment.delete(comment.author()));
+            }
+            return Optional.of(comment.mention())
+                    .filter(user -> !user.isEmpty() && new Erasure(Kind.USER, user).covers(reads, time))
+                    .map(Comment::unmention);
+        }
+
+        /** The id of the comment on which a register hangs, if its key does not name the post. */
+        private static Stream<String> commentOf(RegisterKey key) {
+            String subject = key.subject().id();
+            return switch (key.subject().relation()) {
+                case Relation.REPLY, Relation.REPORT -> Stream.of(subject);
+                case Relation.WROTE, Relation.QUEUE -> Stream.of(key.member());
+                case Relation.LIKE ->
+                    key.subject().isLikesOfComment()
+                            ? Stream.of(subject.substring(Relation.COMMENT_PREFIX.length()))
+                            : Stream.empty();
+                default -> Stream.empty();
+            };
+        }
+
+        /** Asks the old store, because the new one has nothing of a forgotten post. */
+        private Stream<String> postsOf(String comment) {
+            return Stream.concat(Stream.of(comment), subjectOf(comment, Relation.REPLY))
+                    .flatMap(top -> subjectOf(top, Relation.COMMENT));
+        }
+
+        private Stream<String> subjectOf(String comment, int relation) {
+            return old.memberRows(comment, relation, Optional.empty(), 1).stream()
+                    .map(row -> row.subject().id());
         }
     }
 

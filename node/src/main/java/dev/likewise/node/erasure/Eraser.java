@@ -1,12 +1,8 @@
 package dev.likewise.node.erasure;
 
-import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ShardPlacement;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.DatedTaps.NotWrittenException;
 import dev.likewise.node.api.Erasure;
@@ -18,15 +14,15 @@ import dev.likewise.node.disk.DataFiles;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
 import dev.likewise.replication.replica.Input.Dated;
-import dev.likewise.replication.store.MemberRow;
-import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,7 +115,7 @@ public final class Eraser implements Erasures, AutoCloseable {
     @Override
     public CompletionStage<Orders> order(List<Erasure> erasures) {
         return on(requests, () -> {
-            write(erasures.stream().map(Erasure::order).toList(), 1);
+            removal().write(erasures.stream().map(Erasure::order).toList(), 1);
             passAt = clock.ticks();
             LOG.info("{} orders to forget a user or a post", erasures.size());
             return progress(erasures);
@@ -181,18 +178,10 @@ public final class Eraser implements Erasures, AutoCloseable {
             State state = found.get(0).register().present()
                     ? State.OPEN
                     : found.get(1).register().present() ? State.REMOVED : State.UNKNOWN;
-            all.add(new Progress(receipt, state, likes(erasure)));
+            all.add(new Progress(
+                    receipt, state, removal().likes(erasure), removal().comments(erasure)));
         }
         return new Orders(all, List.copyOf(engine.freshness().behind()), goneWithinMillis);
-    }
-
-    private long likes(Erasure erasure) throws InterruptedException {
-        if (erasure.kind() == Kind.POST) {
-            return engine.reads().columns(Subject.post(erasure.id())).count();
-        }
-        long[] likes = {0};
-        forRowsOf(erasure.id(), Relation.LIKE, keys -> likes[0] += keys.size());
-        return likes[0];
     }
 
     private void passIfDue() {
@@ -228,13 +217,14 @@ public final class Eraser implements Erasures, AutoCloseable {
         }
         List<PresentMember> orders = engine.reads().members(kind.orders(), "", PAGE);
         while (!orders.isEmpty()) {
-            List<PresentMember> own = orders.stream()
+            Map<Boolean, List<PresentMember>> ownByHeard = orders.stream()
                     .filter(order -> engine.members()
                             .heirOf(order.register().stamp().replica())
                             .equals(engine.self()))
-                    .toList();
-            remove(own.stream().map(order -> new Erasure(kind, order.member())).toList());
-            end(kind, own.stream().filter(order -> isHeard(order, heard)).toList());
+                    .collect(Collectors.partitioningBy(order -> isHeard(order, heard)));
+            remove(kind, ownByHeard.get(false), false);
+            remove(kind, ownByHeard.get(true), true);
+            end(kind, ownByHeard.get(true));
             orders = engine.reads()
                     .members(kind.orders(), orders.get(orders.size() - 1).member(), PAGE);
         }
@@ -245,30 +235,17 @@ public final class Eraser implements Erasures, AutoCloseable {
         return heard.micros() > order.register().stamp().time().micros() + driftMicros;
     }
 
-    /** Takes back all that some users or posts have. Small ones share a write, because each write waits for a sync. */
-    private void remove(List<Erasure> erasures) throws InterruptedException {
-        List<RegisterKey> waiting = new ArrayList<>();
-        Page removing = keys -> {
-            waiting.addAll(keys);
-            if (waiting.size() >= PAGE) {
-                write(waiting, 0);
-                waiting.clear();
-            }
-        };
-        for (Erasure erasure : erasures) {
-            String id = erasure.id();
-            if (erasure.kind() == Kind.USER) {
-                forRowsOf(id, Relation.LIKE, removing);
-                forRowsOf(id, Relation.AUTHOR, removing);
-                forMembersOf(new Subject(Relation.HIDES_COUNTS, id), removing);
-                forMembersOf(new Subject(Relation.ADOPTED_BY, id), removing);
-            } else {
-                forMembersOf(Subject.post(id), removing);
-                forMembersOf(new Subject(Relation.AUTHOR, id), removing);
-                forMembersOf(new Subject(Relation.HIDES_COUNT, id), removing);
-            }
+    private void remove(Kind kind, List<PresentMember> orders, boolean last) throws InterruptedException {
+        Set<String> ids = orders.stream().map(PresentMember::member).collect(Collectors.toSet());
+        if (kind == Kind.USER) {
+            removal().users(ids, last);
+        } else {
+            removal().posts(ids, last);
         }
-        write(waiting, 0);
+    }
+
+    private Removal removal() {
+        return new Removal(engine, placement, this::now);
     }
 
     /** Writes the receipts first. After a crash between the two writes, the next pass writes both again. */
@@ -282,7 +259,7 @@ public final class Eraser implements Erasures, AutoCloseable {
             ends.add(new Dated(
                     erasure.order(), 0, order.register().stamp().time().next()));
         }
-        write(receipts, 1);
+        removal().write(receipts, 1);
         DatedTaps.write(engine, ends);
         if (!orders.isEmpty()) {
             LOG.info("{} orders to forget a {} have ended", orders.size(), kind.label());
@@ -301,51 +278,6 @@ public final class Eraser implements Erasures, AutoCloseable {
                 .max()
                 .orElse(wall);
         return HybridTimestamp.ofMicros(Math.max(wall, Math.min(heard, wall + AHEAD_MAX_MICROS)));
-    }
-
-    /** Writes registers with the time of {@link #now}, or just above their stamps if a clock was ahead. */
-    private void write(List<RegisterKey> keys, int weight) throws InterruptedException {
-        HybridTimestamp now = now();
-        List<StoredRegister> held = engine.reads().registers(keys);
-        List<Dated> taps = new ArrayList<>();
-        for (int i = 0; i < keys.size(); i++) {
-            Register register = held.get(i).register();
-            if (weight > 0 || register.present()) {
-                taps.add(new Dated(
-                        keys.get(i),
-                        weight,
-                        HybridTimestamp.max(now, CountingRule.lastTime(register).next())));
-            }
-        }
-        DatedTaps.write(engine, taps);
-    }
-
-    /** Takes the keys of some present registers. */
-    private interface Page {
-        void take(List<RegisterKey> keys) throws InterruptedException;
-    }
-
-    private void forRowsOf(String user, int relation, Page page) throws InterruptedException {
-        Optional<MemberRow> after = Optional.empty();
-        do {
-            List<MemberRow> rows = engine.store().memberRows(user, relation, after, PAGE);
-            page.take(rows.stream().map(MemberRow::key).toList());
-            after = rows.size() < PAGE ? Optional.empty() : Optional.of(rows.get(PAGE - 1));
-        } while (after.isPresent());
-    }
-
-    private void forMembersOf(Subject subject, Page page) throws InterruptedException {
-        for (int number : placement.shardsOf(subject)) {
-            ShardReader shard = engine.store().shard(number);
-            String after = "";
-            do {
-                List<PresentMember> members = shard.presentMembers(subject, after, PAGE);
-                page.take(members.stream()
-                        .map(present -> new RegisterKey(subject, present.member()))
-                        .toList());
-                after = members.size() < PAGE ? "" : members.get(PAGE - 1).member();
-            } while (!after.isEmpty());
-        }
     }
 
     /** Stops the work. It goes on after the next start. A scrub that rewrites files ends when the store closes. */

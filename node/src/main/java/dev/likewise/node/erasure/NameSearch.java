@@ -87,7 +87,7 @@ final class NameSearch {
 
     private void register(RegisterKey key, Register register) {
         int relation = key.subject().relation();
-        match(Erasure.namedBy(key), traces -> {
+        match(Erasure.namedBy(key, register), traces -> {
             traces.rows++;
             traces.likes += relation == Relation.LIKE ? register.weight() : 0;
             traces.ordered |= relation == Relation.ERASURE && register.present();
@@ -109,8 +109,9 @@ final class NameSearch {
     }
 
     private void record(DecodedRecord record) {
-        record.taps().forEach(tap -> row(Erasure.namedBy(tap.key())));
+        record.taps().forEach(tap -> row(Erasure.namedBy(tap.key(), tap.register())));
         record.corrections().forEach(correction -> row(Erasure.namedBy(correction.key())));
+        record.kindChanges().forEach(change -> row(Erasure.namedBy(change.key())));
         record.columns().keySet().forEach(subject -> row(Erasure.namedBy(subject)));
         record.receipts().forEach(answer -> user(answer.user()));
     }

@@ -24,7 +24,7 @@ final class FakeErasures implements Erasures {
     private CompletionStage<Orders> orders(List<Erasure> erasures, State state) {
         return answer(new Orders(
                 erasures.stream()
-                        .map(one -> new Progress(one.receipt(), state, 3))
+                        .map(one -> new Progress(one.receipt(), state, 3, 2))
                         .toList(),
                 List.of("eu"),
                 1_000));

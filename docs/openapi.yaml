@@ -2755,7 +2755,7 @@ components:
           type: string
         credits:
           type: object
-          description: by how much each replica has counted this like
+          description: by how much each replica has counted this like; `REPLICA#2` has counted it as reaction 2
           additionalProperties:
             type: integer
     Counts:
@@ -3218,6 +3218,10 @@ components:
       type: object
       required: [receipt, state, likes]
       properties:
+        comments:
+          description: comments that are not deleted yet; of a post, only its top comments. Missing if there are none
+          type: integer
+          format: int64
         receipt:
           $ref: "#/components/schemas/ErasureReceipt"
         state:
@@ -3462,16 +3466,21 @@ components:
       properties:
         kind:
           type: string
-          enum: [own_column, derived_column, foreign_column, count, member_row_missing, member_row_stray, unreadable]
+          enum: [own_column, derived_column, foreign_column, count, member_row_missing, member_row_stray, unreadable, damaged_comment]
         shard:
           type: integer
         post:
           type: [string, "null"]
+        of:
+          description: >-
+            what is counted, such as `visible comments` or `reaction 2`; missing for likes. For replies and reports,
+            `post` is the id of the comment. For a user's own rows it is a hash, as in an erasure receipt.
+          type: string
         user:
           description: for a row, the user whose list it belongs to
           type: string
         replica:
-          description: the replica that owns the column
+          description: the replica that owns the column, with `#` and the kind for a reaction or a status
           type: string
         expected:
           description: the value that follows from the registers

@@ -47,7 +47,10 @@ public final class AuditCommand extends ClientCommand {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-    @Parameters(paramLabel = "POST", arity = "0..*", description = "The posts to audit (default: all).")
+    @Parameters(
+            paramLabel = "POST",
+            arity = "0..*",
+            description = "The posts to audit, with their comments (default: all).")
     List<String> posts = new ArrayList<>();
 
     @Option(names = "--repair", description = "Repair the node's own columns and its users' lists.")
@@ -194,7 +197,7 @@ public final class AuditCommand extends ClientCommand {
             cells.add(node);
         }
         cells.add(finding.post().map(Subject::id).orElse("-"));
-        cells.add(what(finding));
+        cells.add(finding.of().isEmpty() ? what(finding) : finding.of() + ": " + what(finding));
         cells.add(finding.expected());
         cells.add(finding.found());
         cells.add(repaired);
@@ -209,6 +212,7 @@ public final class AuditCommand extends ClientCommand {
             case OWN_COLUMN, FOREIGN_COLUMN, DERIVED_COLUMN -> column(finding);
             case MEMBER_ROW_MISSING -> "missing in the list of " + finding.user();
             case MEMBER_ROW_STRAY -> "left over in the list of " + finding.user();
+            case DAMAGED_COMMENT -> "damaged";
             case COUNT, UNREADABLE -> finding.kind().name().toLowerCase(Locale.ROOT);
         };
     }

@@ -120,9 +120,11 @@ public record AuditReport(
      * One error, or one difference that may become an error.
      *
      * @param shard {@link #NO_SHARD} for an unreadable row that belongs to no shard
-     * @param post empty where a row cannot be read
+     * @param post empty where a row cannot be read. For replies and reports it is the comment. For a user's own rows it
+     *     is the user's {@linkplain Erasure#receipt hash}
+     * @param of what is counted, such as {@code visible comments}; empty for likes
      * @param user whose list has the wrong row; else empty
-     * @param replica whose column is wrong; else empty
+     * @param replica whose column is wrong, with {@code #kind} for a kind other than 0; else empty
      * @param expected the value that follows from the registers: a net count, or 1 or 0 for a row that must or must not
      *     exist
      * @param found the value in the store
@@ -134,6 +136,7 @@ public record AuditReport(
             Kind kind,
             @Omit(when = "-1") int shard,
             Optional<Subject> post,
+            @Omit String of,
             @Omit String user,
             @Omit Optional<ReplicaId> replica,
             long expected,
@@ -159,12 +162,14 @@ public record AuditReport(
             /** A row in a member's list has no present register with the same time. */
             MEMBER_ROW_STRAY,
             /** The store cannot read on. */
-            UNREADABLE
+            UNREADABLE,
+            /** The register of a comment holds no comment. */
+            DAMAGED_COMMENT
         }
 
         /** This finding with another detail. */
         public AuditFinding with(String newDetail) {
-            return new AuditFinding(kind, shard, post, user, replica, expected, found, repaired, newDetail, vector);
+            return new AuditFinding(kind, shard, post, of, user, replica, expected, found, repaired, newDetail, vector);
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.likewise.node.audit;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnVector;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
@@ -9,6 +11,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.AuditReport.AuditFinding;
 import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport.AuditedShard;
+import dev.likewise.node.api.Erasure;
 import dev.likewise.node.audit.CreditSum.Difference;
 import dev.likewise.node.audit.Pacer.CancelledException;
 import dev.likewise.node.audit.PinnedShard.Measurement;
@@ -16,6 +19,8 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.ShardView.PeerProgress;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
@@ -48,6 +53,8 @@ final class AuditRun {
 
     private static final long LOOK_MILLIS = 10;
 
+    private static final int COMMENTS_A_PAGE = 100;
+
     /** In a busy shard other records come before the repair's record, so the first look may be too early. */
     private static final int LOOKS = 3;
 
@@ -57,6 +64,9 @@ final class AuditRun {
 
     private static final String STANDS_STILL =
             "not decidable: nothing has moved since the audit before, so look for a member that is away";
+
+    private static final String DAMAGED =
+            "this node cannot show this comment: audit another node, and start this one over if that one is clean";
 
     private record Place(int shard, Subject subject) {}
 
@@ -89,6 +99,7 @@ final class AuditRun {
      */
     void run() {
         scope.shards().forEach(this::shard);
+        findings.request().posts().stream().distinct().forEach(this::restOfPost);
         settle();
         if (scope.memberRows()) {
             memberRows(subject -> true);
@@ -104,6 +115,12 @@ final class AuditRun {
     }
 
     private void shard(int shard, List<Subject> subjects) {
+        read(shard, subjects);
+        findings.shardDone();
+    }
+
+    /** @param subjects empty for the whole shard */
+    private void read(int shard, List<Subject> subjects) {
         try (PinnedShard pinned = PinnedShard.of(node, shard)) {
             ShardAudit audit = new ShardAudit(shard, pinned);
             SubjectWalk walk = new SubjectWalk(pinned.moment(), pacer);
@@ -116,7 +133,43 @@ final class AuditRun {
         } catch (StoreException e) {
             unreadable(shard, e);
         }
-        findings.shardDone();
+    }
+
+    /** Checks all that a post has beside its likes: comments, their replies and likes, reactions and shares. */
+    private void restOfPost(String post) {
+        Erasure.OF_POST.stream()
+                .filter(relation -> relation != Relation.LIKE)
+                .sorted()
+                .forEach(relation -> subject(new Subject(relation, post)));
+    }
+
+    /** Pins each subject alone, because a post may have more comments than a list of their subjects should hold. */
+    private void subject(Subject subject) {
+        for (int shard : node.placement().shardsOf(subject)) {
+            try {
+                ShardReader reader = node.store().get().shard(shard);
+                pacer.read(1);
+                List<PresentMember> page = reader.presentMembers(subject, "", COMMENTS_A_PAGE);
+                if (!page.isEmpty() || !reader.columns(subject).isEmpty()) {
+                    findings.looked(shard, subject);
+                    read(shard, List.of(subject));
+                }
+                while (Relation.holdsComments(subject.relation()) && !page.isEmpty()) {
+                    page.forEach(comment -> under(subject, comment.member()));
+                    page = reader.presentMembers(
+                            subject, page.get(page.size() - 1).member(), COMMENTS_A_PAGE);
+                }
+            } catch (StoreException e) {
+                unreadable(shard, e);
+            }
+        }
+    }
+
+    private void under(Subject comments, String id) {
+        subject(Subject.likesOfComment(id));
+        if (comments.relation() == Relation.COMMENT) {
+            subject(Subject.replies(id));
+        }
     }
 
     private void memberRows(Predicate<Subject> wanted) {
@@ -138,6 +191,7 @@ final class AuditRun {
                 Kind.UNREADABLE,
                 shard,
                 Optional.empty(),
+                "",
                 "",
                 Optional.empty(),
                 0,
@@ -209,7 +263,7 @@ final class AuditRun {
 
     private List<Suspect> withOwnDrift() {
         return suspects.values().stream()
-                .filter(suspect -> suspect.measured().own().isPresent())
+                .filter(suspect -> !suspect.measured().own().isEmpty())
                 .toList();
     }
 
@@ -232,9 +286,11 @@ final class AuditRun {
         long latest = 0;
         for (Suspect suspect : some) {
             long measuredAt = suspect.measured().state().applied().seq(node.self());
-            missing(suspect)
-                    .ifPresent(missing ->
-                            node.repairs().deliver(shard, new Input.Repair(suspect.subject, missing, measuredAt)));
+            for (Difference own : suspect.measured().own()) {
+                missing(own)
+                        .ifPresent(missing -> node.repairs()
+                                .deliver(shard, new Input.Repair(suspect.subject, missing, measuredAt, own.counted())));
+            }
             latest = Math.max(latest, measuredAt);
         }
         awaitRecordAfter(shard, latest);
@@ -242,8 +298,7 @@ final class AuditRun {
     }
 
     /** The amount that the own column lacks; empty if it overflows a long. */
-    private static OptionalLong missing(Suspect suspect) {
-        Difference own = suspect.measured().own().orElseThrow();
+    private static OptionalLong missing(Difference own) {
         try {
             return OptionalLong.of(Math.subtractExact(own.expected(), own.found()));
         } catch (ArithmeticException outOfRange) {
@@ -262,7 +317,7 @@ final class AuditRun {
 
     private Measurement measureAfterRepair(int shard, Subject subject) {
         Measurement seen = PinnedShard.measureNow(node, shard, subject, pacer);
-        for (int looks = 1; looks < LOOKS && seen.own().isPresent(); looks++) {
+        for (int looks = 1; looks < LOOKS && !seen.own().isEmpty(); looks++) {
             pacer.pause(LOOKS_PAUSE_MILLIS);
             seen = PinnedShard.measureNow(node, shard, subject, pacer);
         }
@@ -287,7 +342,8 @@ final class AuditRun {
         return new AuditFinding(
                 difference.kind(),
                 suspect.shard,
-                Optional.of(suspect.subject),
+                Optional.of(Labels.subject(suspect.subject)),
+                Labels.counted(suspect.subject, difference.counted()),
                 "",
                 difference.replica(),
                 difference.expected(),
@@ -331,6 +387,9 @@ final class AuditRun {
             List<MemberRow> absent = new ArrayList<>();
             for (KeyedRegister row : some) {
                 sum.add(row.stored().register());
+                if (Relation.holdsComments(subject.relation())) {
+                    checkComment(row);
+                }
                 baseLikes += row.key().isBase() ? row.stored().register().weight() : 0;
                 MemberRow memberRow =
                         MemberRow.of(row.key(), row.stored().register().since());
@@ -345,6 +404,26 @@ final class AuditRun {
                 // A row with the time of an absent register shows that the register changed without a tap.
                 registerLost |= !left.isEmpty();
                 rows.found(Kind.MEMBER_ROW_STRAY, shard, applied(), left);
+            }
+        }
+
+        private void checkComment(KeyedRegister row) {
+            try {
+                Comment.in(row.stored().register());
+            } catch (IllegalArgumentException damaged) {
+                // Without the message, which may quote the body.
+                findings.drift(new AuditFinding(
+                        Kind.DAMAGED_COMMENT,
+                        shard,
+                        Optional.of(subject),
+                        "comment " + row.key().member(),
+                        "",
+                        Optional.empty(),
+                        1,
+                        0,
+                        false,
+                        DAMAGED,
+                        applied()));
             }
         }
 

@@ -111,7 +111,7 @@ public final class Auditor implements Audits, AutoCloseable {
                 background,
                 clock.instant(),
                 scope.shards().size(),
-                drift.rowsSlot());
+                drift);
         Job job = new Job(findings, scope, new Cancellation());
         jobs.put(findings.id(), job);
         Iterator<Job> oldest = jobs.values().iterator();
@@ -191,6 +191,12 @@ public final class Auditor implements Audits, AutoCloseable {
             }
         });
         int rows = drift.rowsSlot();
+        if (job.scope.isPosts()) {
+            // The replies and the likes of a post's comments lie in any shard.
+            for (int shard = 0; shard < rows; shard++) {
+                drift.checkedPosts(shard, job.findings.wrongBefore(shard), job.findings.unrepaired(shard));
+            }
+        }
         if (!job.scope.memberRows()) {
             drift.checkedPosts(rows, List.of(), job.findings.unrepaired(rows));
         } else if (job.findings.isRead(rows)) {

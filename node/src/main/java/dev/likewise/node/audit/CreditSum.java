@@ -15,16 +15,20 @@ import java.util.TreeSet;
 /**
  * Adds up the registers of one subject and compares the sums with its columns. The laws are in {@code
  * docs/counting.md}: a column's net is the sum of its replica's credits, and the sum of all nets is the number of
- * present registers, plus the base count.
+ * present registers, plus the base count. The same holds for each kind alone.
  */
 final class CreditSum {
     private final Map<ReplicaId, Long> credits = new TreeMap<>();
+    private final Map<Integer, Long> presentByKind = new TreeMap<>();
     private long present;
     private long registers;
 
     void add(Register register) {
         registers++;
         present += register.weight();
+        if (register.kind() != 0) {
+            presentByKind.merge(register.kind(), (long) register.weight(), Long::sum);
+        }
         register.credits().forEach((replica, amount) -> credits.merge(replica, (long) amount, Long::sum));
     }
 
@@ -34,7 +38,7 @@ final class CreditSum {
     }
 
     /**
-     * The differences of each column, then of the count.
+     * The differences of each column, then of the count, then of the count of each kind.
      *
      * @param derived retired replicas whose columns this node derives
      */
@@ -45,12 +49,27 @@ final class CreditSum {
         for (ReplicaId replica : replicas) {
             compare(
                     differences,
-                    kind(replica, self, derived),
+                    kind(replica.owner(), self, derived),
                     Optional.of(replica),
+                    replica.kind(),
                     credits.getOrDefault(replica, 0L),
                     columns.column(replica).net());
         }
-        compare(differences, Kind.COUNT, Optional.empty(), present, columns.raw());
+        compare(differences, Kind.COUNT, Optional.empty(), 0, present, columns.raw());
+        // The count of kind 0 follows from the others.
+        for (int counted : replicas.stream()
+                .mapToInt(ReplicaId::kind)
+                .filter(one -> one != 0)
+                .distinct()
+                .toArray()) {
+            compare(
+                    differences,
+                    Kind.COUNT,
+                    Optional.empty(),
+                    counted,
+                    presentByKind.getOrDefault(counted, 0L),
+                    columns.raw(counted));
+        }
         return differences;
     }
 
@@ -62,9 +81,14 @@ final class CreditSum {
     }
 
     private static void compare(
-            List<Difference> differences, Kind kind, Optional<ReplicaId> replica, long expected, long found) {
+            List<Difference> differences,
+            Kind kind,
+            Optional<ReplicaId> replica,
+            int counted,
+            long expected,
+            long found) {
         if (expected != found) {
-            differences.add(new Difference(kind, replica, expected, found));
+            differences.add(new Difference(kind, replica, counted, expected, found));
         }
     }
 
@@ -72,11 +96,12 @@ final class CreditSum {
      * Two numbers that must be equal and are not.
      *
      * @param kind the broken law
-     * @param replica the owner of the column; empty for the count
+     * @param replica the id of the column; empty for the count
+     * @param counted the {@linkplain Register#kind kind of the registers}; 0 also for the count of all kinds
      * @param expected the number according to the registers
      * @param found the number according to the columns
      */
-    record Difference(Kind kind, Optional<ReplicaId> replica, long expected, long found) {
+    record Difference(Kind kind, Optional<ReplicaId> replica, int counted, long expected, long found) {
         /** Whether the law holds only at rest. Until then, records in flight may explain the difference. */
         boolean onlyAtRest() {
             return kind == Kind.FOREIGN_COLUMN || kind == Kind.COUNT;
@@ -88,7 +113,7 @@ final class CreditSum {
 
         /** Whether the other is about the same column, or both about the count. */
         boolean isSameLawAs(Difference other) {
-            return kind == other.kind && replica.equals(other.replica);
+            return kind == other.kind && replica.equals(other.replica) && counted == other.counted;
         }
     }
 }

@@ -11,7 +11,6 @@ import dev.likewise.node.api.AuditReport.Totals;
 import dev.likewise.node.api.Audits;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The findings and the progress of one audit. Bounded. One thread writes; any thread may read. */
 final class Findings {
@@ -30,13 +30,14 @@ final class Findings {
     private final boolean background;
     private final Instant startedAt;
     private final int shardsAll;
-    private final int rowsSlot;
-    private final List<AuditedShard> shards = new ArrayList<>();
+    private final KnownDrift known;
+    private final Map<Integer, AuditedShard> shards = new TreeMap<>();
     private final List<AuditFinding> drift = new ArrayList<>();
     private final List<AuditFinding> inFlight = new ArrayList<>();
     private final Map<Kind, Long> byKind = new EnumMap<>(Kind.class);
     private final Set<Subject> posts = new HashSet<>();
     private final Map<Integer, Set<Subject>> unrepairedBySlot = new HashMap<>();
+    private final Map<Integer, Set<Subject>> wrongBefore = new HashMap<>();
     private final Set<Integer> unreadSlots = new HashSet<>();
     private int unrepairedPosts;
     private long postsBeyond;
@@ -50,13 +51,14 @@ final class Findings {
     private String detail = "";
     private Optional<Instant> finishedAt = Optional.empty();
 
-    Findings(String id, Audits.Request request, boolean background, Instant startedAt, int shardsAll, int rowsSlot) {
+    Findings(
+            String id, Audits.Request request, boolean background, Instant startedAt, int shardsAll, KnownDrift known) {
         this.id = id;
         this.request = request;
         this.background = background;
         this.startedAt = startedAt;
         this.shardsAll = shardsAll;
-        this.rowsSlot = rowsSlot;
+        this.known = known;
     }
 
     String id() {
@@ -91,8 +93,29 @@ final class Findings {
         shardsDone++;
     }
 
+    /** An audit of posts reads a shard several times. The numbers add up, and the first vector stays. */
     synchronized void shardRead(AuditedShard shard) {
-        shards.add(shard);
+        shards.merge(
+                shard.shard(),
+                shard,
+                (first, more) -> new AuditedShard(
+                        first.shard(),
+                        first.vector(),
+                        first.subjects() + more.subjects(),
+                        first.registers() + more.registers(),
+                        first.baseLikes() + more.baseLikes()));
+    }
+
+    /** Notes a subject that the audit has found under a post. */
+    synchronized void looked(int shard, Subject subject) {
+        if (known.isWrong(shard, subject)) {
+            wrongBefore.computeIfAbsent(shard, first -> new HashSet<>()).add(subject);
+        }
+    }
+
+    /** The subjects of {@link #looked} that an earlier audit has found wrong. */
+    synchronized Set<Subject> wrongBefore(int shard) {
+        return Set.copyOf(wrongBefore.getOrDefault(shard, Set.of()));
     }
 
     /** Adds a confirmed finding, repaired or not. */
@@ -112,7 +135,7 @@ final class Findings {
     private void noteUnrepaired(AuditFinding finding) {
         // The scan of all member rows finds stray rows. The scan of a shard finds missing ones.
         boolean inRows = finding.kind() == Kind.MEMBER_ROW_STRAY || finding.shard() == AuditFinding.NO_SHARD;
-        int slot = inRows ? rowsSlot : finding.shard();
+        int slot = inRows ? known.rowsSlot() : finding.shard();
         if (finding.kind() == Kind.UNREADABLE) {
             unreadSlots.add(slot);
         } else if (unrepairedPosts < POSTS_MAX) {
@@ -174,9 +197,7 @@ final class Findings {
                 finishedAt,
                 new Progress(phase, shardsDone, shardsAll, rows),
                 Totals.of(posts.size() + postsBeyond, byKind, repaired, inFlightAll, memberRows),
-                shards.stream()
-                        .sorted(Comparator.comparingInt(AuditedShard::shard))
-                        .toList(),
+                List.copyOf(shards.values()),
                 drift,
                 inFlight);
     }

@@ -53,6 +53,10 @@ final class KnownDrift {
         wrong.stream().limit(Math.max(0, POSTS_MAX - known.size())).forEach(known::add);
     }
 
+    synchronized boolean isWrong(int slot, Subject subject) {
+        return drifted.get(slot).contains(subject);
+    }
+
     /** How many posts are wrong. */
     synchronized long posts() {
         Set<Subject> all = new HashSet<>();

@@ -140,8 +140,9 @@ final class MemberRowAudit {
         findings.drift(new AuditFinding(
                 kind,
                 shard,
-                Optional.of(subject),
-                row.member(),
+                Optional.of(Labels.subject(subject)),
+                Labels.counted(subject, 0),
+                Labels.member(row.key()),
                 Optional.empty(),
                 missing ? 1 : 0,
                 missing ? 0 : 1,

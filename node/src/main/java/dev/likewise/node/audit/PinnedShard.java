@@ -9,7 +9,6 @@ import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A shard at one moment, which later commits do not change. Must be closed.
@@ -85,9 +84,9 @@ record PinnedShard(ReplicaId self, ShardMoment moment, ShardState state, boolean
             return differences.isEmpty();
         }
 
-        /** The difference of the own column. */
-        Optional<Difference> own() {
-            return differences.stream().filter(Difference::isOwn).findFirst();
+        /** The differences of the own columns. */
+        List<Difference> own() {
+            return differences.stream().filter(Difference::isOwn).toList();
         }
 
         boolean hasUndecided() {

@@ -78,11 +78,11 @@ final class Suspect {
             case OWN_COLUMN ->
                 repairAsked ? REPAIR_UNSEEN : "audit with repair, and the column follows from the registers again";
             case FOREIGN_COLUMN ->
-                "only " + difference.replica().orElseThrow() + " moves this column: audit that node;"
+                "only " + difference.replica().orElseThrow().owner() + " moves this column: audit that node;"
                         + " if it is clean there, the damage is on this node's disk";
             case DERIVED_COLUMN -> "repair moves a node's own column only; this one was derived wrongly here";
-            case COUNT -> measured.own().isPresent() ? "follows from the own column" : "follows from a column";
-            case MEMBER_ROW_MISSING, MEMBER_ROW_STRAY, UNREADABLE ->
+            case COUNT -> measured.own().isEmpty() ? "follows from a column" : "follows from the own column";
+            case MEMBER_ROW_MISSING, MEMBER_ROW_STRAY, UNREADABLE, DAMAGED_COMMENT ->
                 throw new IllegalArgumentException(difference + " (expected: of a column or the count)");
         };
     }

@@ -121,7 +121,7 @@ final class RecordBinder {
                 return text;
             }
             if (type == ReplicaId.class) {
-                return ReplicaId.parse(text);
+                return ReplicaId.parseColumn(text);
             }
             if (type == Subject.class) {
                 return Subject.post(text);

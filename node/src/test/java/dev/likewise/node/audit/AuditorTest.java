@@ -3,12 +3,19 @@ package dev.likewise.node.audit;
 import static dev.likewise.node.audit.FakeAuditedNode.OTHER;
 import static dev.likewise.node.audit.FakeAuditedNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.AuditReport.AuditFinding;
@@ -21,6 +28,7 @@ import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.MemberRow;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -134,6 +142,77 @@ class AuditorTest {
         AuditReport report = done(ALL);
         assertThat(report.state()).isEqualTo(State.FAILED);
         assertThat(report.detail()).contains("the store was closed").contains("audit again");
+    }
+
+    @Test
+    void eachKindsColumnIsFoundAndRepairedAloneAlsoIfTheirSumIsRight() {
+        node.write(KEY, CountingRule.put(2, Body.NONE));
+        node.write(RegisterKey.like("p1", "u1"), CountingRule.put(3, Body.NONE));
+        node.draft(KEY)
+                .column(KEY.subject(), SELF.forKind(2), new PnCounter(2, 0))
+                .column(KEY.subject(), SELF.forKind(3), new PnCounter(1, 1))
+                .commit();
+        node.restart();
+        auditor(1_000_000, 0);
+
+        assertThat(done(REPAIR).drift())
+                .allMatch(AuditFinding::repaired)
+                .extracting(AuditFinding::kind, AuditFinding::of, AuditFinding::expected, AuditFinding::found)
+                .containsExactly(
+                        tuple(Kind.OWN_COLUMN, "reaction 2", 1L, 2L),
+                        tuple(Kind.OWN_COLUMN, "reaction 3", 1L, 0L),
+                        tuple(Kind.COUNT, "reaction 2", 1L, 2L),
+                        tuple(Kind.COUNT, "reaction 3", 1L, 0L));
+        assertThat(done(ALL).drift()).isEmpty();
+    }
+
+    @Test
+    void anAuditOfAPostCoversItsCommentsAndWhatHangsOnThem() {
+        List<RegisterKey> keys = List.of(
+                new RegisterKey(Subject.comments("p1"), "c1"),
+                new RegisterKey(Subject.replies("c1"), "r1"),
+                new RegisterKey(Subject.comments("p2"), "c2"));
+        for (RegisterKey key : keys) {
+            node.write(key, new Comment(Status.VISIBLE, "ann", "hello").add(HybridTimestamp.ofMicros(7)));
+            node.draft(key)
+                    .column(key.subject(), SELF.forKind(Status.VISIBLE.kind()), new PnCounter(5, 0))
+                    .commit();
+        }
+        RegisterKey like = new RegisterKey(Subject.likesOfComment("r1"), "bob");
+        node.draft(like).column(like.subject(), SELF, new PnCounter(1, 0)).commit();
+        node.restart();
+        auditor(1_000_000, 0);
+        done(ALL);
+        assertThat(auditor.summary().driftPosts()).isEqualTo(4);
+
+        assertThat(done(new Audits.Request(List.of("p1"), true)).drift())
+                .allMatch(AuditFinding::repaired)
+                .filteredOn(finding -> finding.kind() == Kind.OWN_COLUMN)
+                .extracting(finding -> finding.post().orElseThrow().id() + " " + finding.of())
+                .containsExactlyInAnyOrder("p1 visible comments", "c1 visible replies", "~comment:r1 ");
+        assertThat(auditor.summary().driftPosts()).isOne();
+    }
+
+    @Test
+    void aDamagedCommentIsFoundAndNoFindingHasATextOrAUser() {
+        Body cutShort = Body.of(1, "@secret".getBytes(StandardCharsets.UTF_8));
+        node.write(new RegisterKey(Subject.comments("p1"), "c1"), CountingRule.put(1, cutShort));
+        RegisterKey block = new RegisterKey(new Subject(Relation.BLOCKS, "secret-ann"), "secret-bob");
+        node.draft(block)
+                .column(block.subject(), SELF, new PnCounter(1, 0))
+                .memberRow(MemberRow.of(block, HybridTimestamp.ofMicros(7)), true)
+                .commit();
+        auditor(1_000_000, 0);
+
+        AuditReport report = done(ALL);
+
+        assertThat(report.drift())
+                .extracting(AuditFinding::kind, AuditFinding::of)
+                .contains(
+                        tuple(Kind.DAMAGED_COMMENT, "comment c1"),
+                        tuple(Kind.OWN_COLUMN, "blocks"),
+                        tuple(Kind.MEMBER_ROW_STRAY, "blocks"));
+        assertThat(report.toString()).doesNotContain("secret");
     }
 
     @Test

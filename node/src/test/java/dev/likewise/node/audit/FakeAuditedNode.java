@@ -1,5 +1,6 @@
 package dev.likewise.node.audit;
 
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
@@ -18,6 +19,7 @@ import dev.likewise.replication.store.CommitDraft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Replicas proper on a store in memory; whatever is delivered is stepped at once. */
@@ -51,6 +53,10 @@ final class FakeAuditedNode {
     void like(String post, String user) {
         RegisterKey key = RegisterKey.like(post, user);
         step(placement().shardOf(key), new Input.Tap(key, true, HybridTimestamp.ZERO, 0));
+    }
+
+    void write(RegisterKey key, Change change) {
+        step(placement().shardOf(key), new Input.Tap(key, true, HybridTimestamp.ZERO, 0, Optional.of(change)));
     }
 
     synchronized void step(int shard, Input input) {

@@ -57,13 +57,13 @@ class SmallPartsTest {
         PnVector wrong = right.with(A, new PnCounter(6, 6)).with(B, new PnCounter(0, 1));
         assertThat(sum.against(wrong, A, Set.of(B)))
                 .containsExactly(
-                        new Difference(Kind.OWN_COLUMN, Optional.of(A), -1, 0),
-                        new Difference(Kind.DERIVED_COLUMN, Optional.of(B), 2, -1),
-                        new Difference(Kind.COUNT, Optional.empty(), 2, 0));
+                        new Difference(Kind.OWN_COLUMN, Optional.of(A), 0, -1, 0),
+                        new Difference(Kind.DERIVED_COLUMN, Optional.of(B), 0, 2, -1),
+                        new Difference(Kind.COUNT, Optional.empty(), 0, 2, 0));
         assertThat(sum.against(PnVector.EMPTY, C, Set.of()))
                 .contains(
-                        new Difference(Kind.FOREIGN_COLUMN, Optional.of(A), -1, 0),
-                        new Difference(Kind.OWN_COLUMN, Optional.of(C), 1, 0));
+                        new Difference(Kind.FOREIGN_COLUMN, Optional.of(A), 0, -1, 0),
+                        new Difference(Kind.OWN_COLUMN, Optional.of(C), 0, 1, 0));
     }
 
     @Test

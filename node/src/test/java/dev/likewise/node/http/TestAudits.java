@@ -64,6 +64,7 @@ final class TestAudits {
                 kind,
                 unreadable ? AuditFinding.NO_SHARD : 2,
                 unreadable ? Optional.empty() : Optional.of(Subject.post("p1")),
+                kind == AuditFinding.Kind.COUNT ? "visible comments" : "",
                 kind == AuditFinding.Kind.MEMBER_ROW_STRAY ? "u1" : "",
                 kind == AuditFinding.Kind.OWN_COLUMN ? Optional.of(FakeNode.SELF) : Optional.empty(),
                 3,

@@ -100,7 +100,7 @@ final class InspectRoutes {
             json.writeObjectFieldStart(column.getKey().toString());
             json.writeNumberField("likes", column.getValue().positive());
             json.writeNumberField("unlikes", column.getValue().negative());
-            json.writeBooleanField("retired", members.isRetired(column.getKey()));
+            json.writeBooleanField("retired", members.isRetired(column.getKey().owner()));
             json.writeEndObject();
         }
         json.writeEndObject();

@@ -69,7 +69,7 @@ function row(place, edge, best) {
   if (!edge.version) return [place, "never tapped", "", "", ""];
   const wins = versionOf(edge) === best;
   const chips = Object.entries(edge.credits).map(([replica, credit]) =>
-    h("span", { className: "chip", title: replica, text: `${placeOf(replica)}:${signed(credit)}` }),
+    h("span", { className: "chip", title: replica, text: `${placeOf(replica)}${replica.match(/#\d+$/)?.[0] ?? ""}:${signed(credit)}` }),
   );
   const stamp = edge.at.slice(11, 23) + (edge.counter ? " +" + edge.counter : "");
   return [

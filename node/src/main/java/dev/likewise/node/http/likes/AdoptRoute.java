@@ -1,5 +1,6 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
@@ -40,7 +41,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>A register notes which account adopts the visitor. Other accounts get nothing from then on.
- *   <li>The account likes each post at the time of the visitor's like. So a later unlike of the account wins, in
+ *   <li>The account likes each post at the time of the visitor's like, and with its reaction. So a later unlike of the account wins, in
  *       whichever order and region the two are written.
  *   <li>The visitor takes the likes back.
  * </ol>
@@ -164,7 +165,7 @@ final class AdoptRoute implements Route {
             if (like.liked()) {
                 adopted++;
                 planLike(
-                        post, like.bySession() ? timeOf(last) : register.stamp().time());
+                        post, like.bySession() ? timeOf(last) : register.stamp().time(), register.kind());
             }
             if (like.liked() || register.present()) {
                 unlikes.add(new Write(new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty())));
@@ -178,10 +179,10 @@ final class AdoptRoute implements Route {
             return HybridTimestamp.min(tap.time(), now);
         }
 
-        private void planLike(String post, HybridTimestamp liked) {
+        private void planLike(String post, HybridTimestamp liked, int reaction) {
             Session.Tap own = session.tapOn(post);
             if (own == null || own.time().compareTo(liked) < 0) {
-                likes.add(new Write(new Input.Dated(RegisterKey.like(post, account), 1, liked)));
+                likes.add(new Write(new Input.Dated(RegisterKey.like(post, account), 1, liked, reaction, Body.NONE)));
             }
         }
 

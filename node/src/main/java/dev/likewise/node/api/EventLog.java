@@ -1,6 +1,7 @@
 package dev.likewise.node.api;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import java.util.Set;
@@ -22,7 +23,7 @@ public interface EventLog {
      * @param limit how many at most, at least 1
      * @throws dev.likewise.replication.feed.TrimmedException if the first of these events are no longer kept
      */
-    FeedPage page(FeedPosition after, int limit);
+    FeedPage page(FeedPosition after, int limit, Set<Topic> topics);
 
     /** Retired replicas whose columns this node derives in all shards. Counts include what is left of their taps. */
     Set<ReplicaId> retired();

@@ -12,6 +12,7 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
@@ -201,19 +202,19 @@ final class NodeReads implements Reads, EventLog, Receipts {
     @Override
     public FeedPosition oldest() {
         FeedPosition end = end();
-        return recovery.current().read(store -> reader(store).oldest(end));
+        return recovery.current().read(store -> reader(store, Set.of()).oldest(end));
     }
 
     @Override
-    public FeedPage page(FeedPosition after, int limit) {
+    public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
         // Read the end first: every later store has the records that are durable now.
         FeedPosition end = end();
-        return recovery.current().read(store -> reader(store).page(after, end, limit));
+        return recovery.current().read(store -> reader(store, topics).page(after, end, limit));
     }
 
-    private FeedReader reader(EngineStore store) {
+    private FeedReader reader(EngineStore store, Set<Topic> topics) {
         return new FeedReader(
-                self, IntStream.range(0, store.shards()).mapToObj(store::shard).toList());
+                self, IntStream.range(0, store.shards()).mapToObj(store::shard).toList(), topics);
     }
 
     @Override

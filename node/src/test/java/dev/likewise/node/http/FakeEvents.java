@@ -6,6 +6,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.EventLog;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
@@ -106,8 +107,8 @@ final class FakeEvents implements EventLog {
     }
 
     @Override
-    public FeedPage page(FeedPosition after, int limit) {
-        FeedPage page = reader().page(after, end(), limit);
+    public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
+        FeedPage page = new FeedReader(FakeNode.SELF, shards(), topics).page(after, end(), limit);
         shown.addAndGet(page.entries().size());
         return page;
     }

@@ -2,6 +2,7 @@ package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRecord;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /**
  * Reads a replica's feed: the own logs of all its shards. Events of one shard are always in order. Across shards the
@@ -30,9 +32,19 @@ public final class FeedReader {
 
     private final ReplicaId self;
     private final List<ShardReader> shards;
+    private final Set<Topic> topics;
 
-    /** @param shards the readers of this replica's store, by shard number */
+    /** A reader of the likes of posts. */
     public FeedReader(ReplicaId self, List<ShardReader> shards) {
+        this(self, shards, Set.of(Topic.LIKES));
+    }
+
+    /**
+     * @param shards the readers of this replica's store, by shard number
+     * @param topics which events to return. A position is valid for all topics.
+     */
+    public FeedReader(ReplicaId self, List<ShardReader> shards, Set<Topic> topics) {
+        this.topics = Set.copyOf(topics);
         this.self = self;
         this.shards = List.copyOf(shards);
     }
@@ -53,7 +65,7 @@ public final class FeedReader {
             }
         }
         unseen.forEach(log -> log.holdAtMost(HELD_BYTES / unseen.size()));
-        return new PageWalk(after, end, limit, unseen).page();
+        return new PageWalk(after, end, limit, topics, unseen).page();
     }
 
     /** The position before the oldest event that is kept. */
@@ -73,15 +85,17 @@ public final class FeedReader {
         private final FeedPosition after;
         private final FeedPosition end;
         private final int limit;
+        private final Set<Topic> topics;
         private final PriorityQueue<ShardLog> byTime;
         private final List<FeedPage.Entry> entries = new ArrayList<>();
         private FeedPosition at;
         private long bytes;
 
-        PageWalk(FeedPosition after, FeedPosition end, int limit, List<ShardLog> unseen) {
+        PageWalk(FeedPosition after, FeedPosition end, int limit, Set<Topic> topics, List<ShardLog> unseen) {
             this.after = after;
             this.end = end;
             this.limit = limit;
+            this.topics = topics;
             this.at = after;
             // A partly seen record comes first, because a position can be inside only one record.
             byTime = new PriorityQueue<>(
@@ -114,7 +128,7 @@ public final class FeedReader {
         /** Adds the events of a record. Returns false if the page has no room for all of them. */
         private boolean take(ShardLog log) {
             int seen = isBegun(log) ? after.rows(log.shard()) : 0;
-            List<FeedEvent> events = log.events().stream()
+            List<FeedEvent> events = log.events(topics).stream()
                     .filter(event -> event.place().row() >= seen)
                     .toList();
             FeedPosition past = at.past(log.shard(), log.seq());
@@ -211,8 +225,8 @@ public final class FeedReader {
             return decoded.committedAt();
         }
 
-        List<FeedEvent> events() {
-            return FeedEvent.allOf(shard, at, decoded);
+        List<FeedEvent> events(Set<Topic> topics) {
+            return FeedEvent.allOf(shard, at, decoded, topics);
         }
     }
 

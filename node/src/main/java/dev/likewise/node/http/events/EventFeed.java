@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads pages of the feed and writes their events as JSON. Safe for all threads. */
 final class EventFeed {
@@ -85,7 +86,7 @@ final class EventFeed {
 
     private FeedPage read(EventCursor after, int limit) {
         try {
-            return log.page(after.log(), limit);
+            return log.page(after.log(), limit, Set.of(FeedEvent.Topic.LIKES));
         } catch (TrimmedException e) {
             throw cursors.gone(
                     "after: " + e.getMessage(), after.with(after.log().orLater(log.oldest())));

@@ -3145,7 +3145,7 @@ components:
           description: the whole id of a replica
     DumpLine:
       description: >-
-        A like has `post` and `user`. A base count has `post` and `base_count`. The setting `author` has `post` and
+        A like has `post` and `user`. A base count has `post` and `base_count`. The settings `author`, `share` and `save` have `post` and
         `user`, `hide_count` has `post`, and `hide_counts` has `user`. No user is called U+10FFFF.
       type: object
       required: [date_us]
@@ -3168,7 +3168,12 @@ components:
           maximum: 500000000
         setting:
           type: string
-          enum: [author, hide_count, hide_counts]
+          enum: [author, hide_count, hide_counts, share, save]
+        reaction_kind:
+          description: the place of a like's reaction in the setting `reactions`; missing for the first one
+          type: integer
+          minimum: 0
+          maximum: 31
     ImportOutcomes:
       type: object
       required: [outcomes]

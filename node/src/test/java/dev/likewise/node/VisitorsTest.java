@@ -5,9 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
@@ -157,6 +161,17 @@ class VisitorsTest {
                     .containsExactly(users);
             await().atMost(Duration.ofSeconds(30)).until(() -> TestCluster.count(node, post) == users.length);
         }
+    }
+
+    @Test
+    void anAdoptionKeepsTheReaction() throws Exception {
+        String token = visitor(us);
+        DatedTaps.change(us.taps(), Map.of(RegisterKey.like("loved", idOf(token)), CountingRule.put(1, Body.NONE)));
+
+        assertThat(adopt(us, "lover", token).adopted()).isOne();
+
+        assertAtRest("loved", "lover");
+        assertThat(us.reads().columns(Subject.post("loved")).count(1)).isOne();
     }
 
     @Test

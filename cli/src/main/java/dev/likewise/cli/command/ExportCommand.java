@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise export}. */
 @Command(
         name = "export",
-        description = "Writes all likes with their dates, the base counts, the authors and the hidden counts, as a file"
-                + " that import reads. Taps continue meanwhile.",
+        description =
+                "Writes all likes with their dates and reactions, the base counts, shares, saves, authors and hidden"
+                        + " counts, as a file that import reads. Comments are not exported. Taps continue meanwhile.",
         footer = {
             "",
             "Examples:",
@@ -128,7 +129,7 @@ public final class ExportCommand extends ClientCommand {
     private void write(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
         // Progress would mix with lines on the same terminal.
         boolean progress = output.progressWanted() && !(file.toString().equals("-") && shell.outIsTerminal());
-        out.write(ndjson ? "" : "post,user,date,base_count,setting\n");
+        out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind\n");
         Optional<String> cursor = Optional.empty();
         do {
             Optional<String> from = cursor;
@@ -158,7 +159,9 @@ public final class ExportCommand extends ClientCommand {
                 + ','
                 + (line.isBase() ? Long.toString(line.baseCount()) : "")
                 + ','
-                + line.setting();
+                + line.setting()
+                + ','
+                + (line.reactionKind() == 0 ? "" : Integer.toString(line.reactionKind()));
     }
 
     private static String quoted(String id) {
@@ -172,6 +175,7 @@ public final class ExportCommand extends ClientCommand {
         json.put("date", Dates.text(line.dateMicros()));
         json.put("base_count", line.isBase() ? line.baseCount() : "");
         json.put("setting", line.setting());
+        json.put("reaction_kind", line.reactionKind() == 0 ? "" : line.reactionKind());
         json.values().removeIf(""::equals);
         return JsonText.of(json);
     }

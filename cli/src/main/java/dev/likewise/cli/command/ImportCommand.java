@@ -94,7 +94,8 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--column",
             paramLabel = "NAME=ROLE",
-            description = "What a column is: post, user, date, base_count, total, setting or skip; repeatable.")
+            description =
+                    "What a column is: post, user, date, base_count, total, setting, reaction_kind or skip; repeatable.")
     Map<String, String> roles = new LinkedHashMap<>();
 
     @Option(

@@ -40,6 +40,7 @@ public final class Columns {
         BASE_COUNT("basecount base"),
         TOTAL("total count likes likecount likescount totallikes numlikes"),
         SETTING("setting"),
+        REACTION_KIND("reactionkind"),
         SKIP("");
 
         private final String names;
@@ -62,13 +63,16 @@ public final class Columns {
      * @throws Failure if a meaning is unknown
      */
     public Columns(Map<String, String> given) {
-        given.forEach((name, label) -> roles.put(
-                name,
-                Arrays.stream(Role.values())
-                        .filter(role -> role.label().equals(label))
-                        .findFirst()
-                        .orElseThrow(() -> Failure.usage("--column: '" + label
-                                + "' (expected: NAME=post, user, date, base_count, total, setting or skip)"))));
+        given.forEach(
+                (name, label) -> roles.put(
+                        name,
+                        Arrays.stream(Role.values())
+                                .filter(role -> role.label().equals(label))
+                                .findFirst()
+                                .orElseThrow(
+                                        () -> Failure.usage(
+                                                "--column: '" + label
+                                                        + "' (expected: NAME=post, user, date, base_count, total, setting, reaction_kind or skip)"))));
         givenRoles = Set.copyOf(roles.values());
     }
 

@@ -180,11 +180,25 @@ public final class Dump {
             if (micros > options.latestMicros()) {
                 throw new IllegalArgumentException("date: " + date + " is in the future (is --zone right?)");
             }
+            String kind = row.get(Role.REACTION_KIND);
             DumpLine line = new DumpLine(
-                    post, user, micros, base.isEmpty() ? DumpLine.NO_BASE : count("base_count", base), setting);
+                    post,
+                    user,
+                    micros,
+                    base.isEmpty() ? DumpLine.NO_BASE : count("base_count", base),
+                    setting,
+                    kind.isEmpty() ? 0 : reactionKind(kind));
             undated += dated ? 0 : 1;
             return line;
         }
+    }
+
+    private static int reactionKind(String text) {
+        if (!text.matches("[0-9]{1,2}")) {
+            throw new IllegalArgumentException(
+                    "reaction_kind: not a small number (expected: the place of the reaction in the setting reactions, from 0)");
+        }
+        return Integer.parseInt(text);
     }
 
     /** A join repeats the total on each row of a post. */

@@ -43,6 +43,7 @@ class MovingTest {
     private static final int LIKES = Integer.getInteger("likes", 25_000);
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final String HEADER = "post,user,date,base_count,setting\n";
+    private static final String EXPORT_HEADER = "post,user,date,base_count,setting,reaction_kind\n";
     private static final String OLD = "2016-03-01T10:00:00.000001Z";
 
     @TempDir
@@ -81,16 +82,19 @@ class MovingTest {
     }
 
     @Test
-    void anExportMovesLikesBaseCountsAndSettingsToAnEmptyCluster() throws IOException {
+    void anExportMovesLikesReactionsBaseCountsAndSettingsToAnEmptyCluster() throws IOException {
         Node from = start(config("us"));
         Node to = start(config("eu"));
-        String text = HEADER + """
-                "a,""b\"\"", zoë ,DATE,,
-                p,ann,DATE,,
-                p,,DATE,500000000,
-                p,bob,DATE,,author
-                q,,DATE,,hide_count
-                ,cy,DATE,,hide_counts
+        String text = EXPORT_HEADER + """
+                "a,""b\"\"", zoë ,DATE,,,
+                p,ann,DATE,,,
+                p,dan,DATE,,,31
+                p,,DATE,500000000,,
+                p,bob,DATE,,author,
+                p,ann,DATE,,share,
+                q,ann,DATE,,save,
+                q,,DATE,,hide_count,
+                ,cy,DATE,,hide_counts,
                 """.replace("DATE", OLD);
         Path packed = dir.resolve("all.ndjson.gz");
 
@@ -192,7 +196,7 @@ class MovingTest {
         ok(run(us, "import", onlyAnn));
         ok(run(us, "import", file("post,user,date\np,cy," + OLD + "\n"), "--strict"));
         ok(run(us, "import", both, "--force", "--strict"));
-        assertThat(ok(run(us, "export")).lines()).contains("p,bob," + OLD + ",,", "p,cy," + OLD + ",,");
+        assertThat(ok(run(us, "export")).lines()).contains("p,bob," + OLD + ",,,", "p,cy," + OLD + ",,,");
     }
 
     @Test
@@ -345,11 +349,11 @@ class MovingTest {
         long tenYears = Duration.ofDays(3_653).toSeconds() * 1_000_000;
         int users = likes / 10;
         try (Writer out = Files.newBufferedWriter(file)) {
-            out.write(HEADER);
+            out.write(EXPORT_HEADER);
             for (int i = 0; i < likes; i++) {
                 // The last digit differs between the likes of one user, so no line comes twice.
                 long post = Math.round(Math.pow(random.nextDouble(), 3) * likes / 100) * 100 + i / users;
-                out.write("p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,\n");
+                out.write("p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,,\n");
             }
         }
         return file;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
@@ -22,16 +23,18 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One line of an import or an export: a like, a base count or a setting (ADR 0027). The admin port and the command line
+ * One line of an import or an export: a like, a base count, a share, a save or a setting (ADR 0027). The admin port and the command line
  * share it. A text that the line does not have is empty.
  *
  * @param post empty only for {@link #HIDE_COUNTS}
  * @param user empty for a base count and for {@link #HIDE_COUNT}
  * @param dateMicros since 1970
  * @param baseCount 0 to {@link Register#WEIGHT_MAX}, or {@link #NO_BASE}
- * @param setting {@link #AUTHOR}, {@link #HIDE_COUNT}, {@link #HIDE_COUNTS}, or empty
+ * @param setting {@link #AUTHOR}, {@link #HIDE_COUNT}, {@link #HIDE_COUNTS}, {@link #SHARE}, {@link #SAVE},
+ *     or empty
+ * @param reactionKind the place of a like's reaction in the setting {@code reactions}, from 0; 0 in other lines
  */
-public record DumpLine(String post, String user, long dateMicros, long baseCount, String setting) {
+public record DumpLine(String post, String user, long dateMicros, long baseCount, String setting, int reactionKind) {
     /** The most lines of one request or answer. */
     public static final int LINES_MAX = 10_000;
 
@@ -41,6 +44,8 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
     private static final String AUTHOR = "author";
     private static final String HIDE_COUNT = "hide_count";
     private static final String HIDE_COUNTS = "hide_counts";
+    private static final String SHARE = "share";
+    private static final String SAVE = "save";
     private static final JsonFactory JSON = new JsonFactory();
 
     /** What a node says about a line. */
@@ -70,10 +75,17 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         }
     }
 
+    /** A line without a reaction. */
+    public DumpLine(String post, String user, long dateMicros, long baseCount, String setting) {
+        this(post, user, dateMicros, baseCount, setting, 0);
+    }
+
     /** @throws IllegalArgumentException with a message for the user */
     public DumpLine {
-        if (!setting.isEmpty() && !List.of(AUTHOR, HIDE_COUNT, HIDE_COUNTS).contains(setting)) {
-            throw new IllegalArgumentException("setting: unknown (expected: author, hide_count or hide_counts)");
+        if (!setting.isEmpty()
+                && !List.of(AUTHOR, HIDE_COUNT, HIDE_COUNTS, SHARE, SAVE).contains(setting)) {
+            throw new IllegalArgumentException(
+                    "setting: unknown (expected: author, hide_count, hide_counts, share or save)");
         }
         if (baseCount < NO_BASE || baseCount > Register.WEIGHT_MAX) {
             throw new IllegalArgumentException(
@@ -81,6 +93,13 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         }
         if (baseCount != NO_BASE && !setting.isEmpty()) {
             throw new IllegalArgumentException("a line has a base count or a setting, not both");
+        }
+        if (reactionKind < 0 || reactionKind >= Register.KINDS) {
+            throw new IllegalArgumentException(
+                    "reaction_kind: out of range (expected: 0 to " + (Register.KINDS - 1) + ")");
+        }
+        if (reactionKind != 0 && (baseCount != NO_BASE || !setting.isEmpty())) {
+            throw new IllegalArgumentException("reaction_kind: only a like has one");
         }
         checkId("post", post, !setting.equals(HIDE_COUNTS));
         checkId("user", user, baseCount == NO_BASE && !setting.equals(HIDE_COUNT));
@@ -107,11 +126,12 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
 
     /** The line that exports a register; empty for an absent register, and for those that stay in their cluster. */
     public static Optional<DumpLine> of(RegisterKey key, Register register) {
-        if (!register.present()) {
+        // Comments stay, so their likes would belong to nothing.
+        if (!register.present() || key.subject().isLikesOfComment()) {
             return Optional.empty();
         }
         String id = key.subject().id();
-        // Only a like shows since when it exists. For the other lines, the last change decides who wins.
+        // Likes, shares and saves show since when they exist. For the other lines, the last change decides who wins.
         long changed = register.stamp().time().micros();
         return Optional.ofNullable(
                 switch (key.subject().relation()) {
@@ -119,7 +139,11 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
                         key.isBase()
                                 ? new DumpLine(id, "", changed, register.weight(), "")
                                 : new DumpLine(
-                                        id, key.member(), register.since().micros(), NO_BASE, "");
+                                        id, key.member(), register.since().micros(), NO_BASE, "", register.kind());
+                    case Relation.SHARE ->
+                        new DumpLine(id, key.member(), register.since().micros(), NO_BASE, SHARE);
+                    case Relation.SAVE ->
+                        new DumpLine(id, key.member(), register.since().micros(), NO_BASE, SAVE);
                     case Relation.AUTHOR ->
                         key.isBase() ? null : new DumpLine(id, key.member(), changed, NO_BASE, AUTHOR);
                     case Relation.HIDES_COUNT -> new DumpLine(id, "", changed, NO_BASE, HIDE_COUNT);
@@ -141,11 +165,14 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
     public Dated tap() {
         RegisterKey key = switch (setting) {
             case AUTHOR -> new RegisterKey(new Subject(Relation.AUTHOR, post), user);
+            case SHARE -> new RegisterKey(new Subject(Relation.SHARE, post), user);
+            case SAVE -> new RegisterKey(new Subject(Relation.SAVE, post), user);
             case HIDE_COUNT -> RegisterKey.hideCount(post);
             case HIDE_COUNTS -> RegisterKey.hideAllCounts(user);
             default -> isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
         };
-        return new Dated(key, isBase() ? (int) baseCount : 1, HybridTimestamp.ofMicros(dateMicros));
+        return new Dated(
+                key, isBase() ? (int) baseCount : 1, HybridTimestamp.ofMicros(dateMicros), reactionKind, Body.NONE);
     }
 
     /** Lines as NDJSON in UTF-8. */
@@ -161,6 +188,9 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
                     json.writeNumberField("base_count", line.baseCount);
                 }
                 writeIfGiven(json, "setting", line.setting);
+                if (line.reactionKind != 0) {
+                    json.writeNumberField("reaction_kind", line.reactionKind);
+                }
                 json.writeEndObject();
                 json.writeRaw('\n');
             }
@@ -203,19 +233,21 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         String setting = "";
         long date = -1;
         long base = NO_BASE;
+        long kind = 0;
         for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             switch (name) {
                 case "post" -> post = text(json, name);
                 case "user" -> user = text(json, name);
                 case "setting" -> setting = text(json, name);
+                case "reaction_kind" -> kind = number(json, name);
                 case "date_us" -> date = number(json, name);
                 case "base_count" -> base = number(json, name);
                 default ->
                     throw new IllegalArgumentException(
-                            "an unknown member (expected: post, user, date_us, base_count, setting)");
+                            "an unknown member (expected: post, user, date_us, base_count, setting, reaction_kind)");
             }
         }
-        return new DumpLine(post, user, date, base, setting);
+        return new DumpLine(post, user, date, base, setting, (int) Math.min(kind, Register.KINDS));
     }
 
     private static String text(JsonParser json, String name) throws IOException {

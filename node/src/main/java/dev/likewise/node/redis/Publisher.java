@@ -94,9 +94,10 @@ final class Publisher implements CountWatch, AutoCloseable {
         if (subject.relation() != Relation.LIKE && subject.relation() != Relation.HIDES_COUNT) {
             return;
         }
-        if (byPost.containsKey(subject.id()) || (!byPattern.isEmpty() && changed.size() < CHANGED_POSTS_MAX)) {
+        boolean matched = !byPattern.isEmpty() && !subject.isLikesOfComment();
+        if (byPost.containsKey(subject.id()) || (matched && changed.size() < CHANGED_POSTS_MAX)) {
             changed.add(subject.id());
-        } else if (!byPattern.isEmpty()) {
+        } else if (matched) {
             overflowed.set(true);
         }
     }
@@ -123,17 +124,24 @@ final class Publisher implements CountWatch, AutoCloseable {
         }
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();
+        Map<Subscriber, List<Count>> ofComments = new HashMap<>();
         for (String post : List.copyOf(changed)) {
             String text = read(post);
             if (text != null) {
                 Count count = new Count(PREFIX + Command.wordOf(post), text);
-                all.add(count);
+                // A client with a pattern expects posts. So the likes of a comment go only to clients that name them.
+                boolean ofComment = Subject.post(post).isLikesOfComment();
+                if (!ofComment) {
+                    all.add(count);
+                }
                 for (Subscriber subscriber : byPost.getOrDefault(post, Set.of())) {
-                    messages.computeIfAbsent(subscriber, first -> new ArrayList<>())
+                    (ofComment ? ofComments : messages)
+                            .computeIfAbsent(subscriber, first -> new ArrayList<>())
                             .add(count);
                 }
             }
         }
+        ofComments.forEach(Subscriber::deliver);
         if (!all.isEmpty()) {
             byPattern.forEach(subscriber -> messages.put(subscriber, all));
             messages.forEach(Subscriber::deliver);

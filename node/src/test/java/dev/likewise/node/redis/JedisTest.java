@@ -124,6 +124,7 @@ class JedisTest {
             JedisPubSub listener = new JedisPubSub() {
                 @Override
                 public void onPSubscribe(String pattern, int subscriptions) {
+                    us.sadd("~comment:c", "ann");
                     us.sadd("p", "ann");
                 }
 

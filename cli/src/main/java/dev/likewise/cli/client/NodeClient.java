@@ -149,9 +149,12 @@ public final class NodeClient implements AutoCloseable {
      * @param after the cursor of the event before the first one; empty for the oldest event that is kept
      * @param limit how many at most, from 1 to {@link #EVENTS_MAX}
      */
-    public EventsPage events(Who who, Optional<String> after, int limit) {
+    public EventsPage events(Who who, Optional<String> after, int limit, List<String> with) {
         HttpCall call = who.call("GET", "v1", "events").withQuery("limit", Integer.toString(limit));
         after.ifPresent(at -> call.withQuery("after", at));
+        if (!with.isEmpty()) {
+            call.withQuery("with", String.join(",", with));
+        }
         return caller.sendForText(call, EventsPage::of);
     }
 

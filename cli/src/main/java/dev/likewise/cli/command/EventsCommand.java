@@ -9,6 +9,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  likewise events --limit 10",
             "  likewise events --follow --after end",
+            "  likewise events --with comments,reactions",
             "  likewise events --follow --after 0 --url http://127.0.0.1:8081"
         })
 public final class EventsCommand extends ClientCommand {
@@ -40,6 +42,14 @@ public final class EventsCommand extends ClientCommand {
             description = "Start after this cursor; 0 for the very first event, end for new events only. Default: the"
                     + " oldest event that is kept.")
     String after;
+
+    @Option(
+            names = "--with",
+            split = ",",
+            paramLabel = "TOPIC",
+            description =
+                    "Also print the events of comments, reactions or shares. Add up the deltas of each type alone then.")
+    List<String> with = new ArrayList<>();
 
     @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
     boolean follow;
@@ -77,7 +87,7 @@ public final class EventsCommand extends ClientCommand {
 
     private void print(NodeClient node, Who who, Output output) {
         long left = limit == null ? Long.MAX_VALUE : limit;
-        EventsPage page = node.events(who, Optional.ofNullable(after), pageOf(left));
+        EventsPage page = node.events(who, Optional.ofNullable(after), pageOf(left), with);
         if (!page.siblings().isEmpty()) {
             output.note("these are the events of one node; for the whole region also read "
                     + Text.printable(page.siblings()) + ", and give each node's own address, not a load balancer's");
@@ -104,7 +114,7 @@ public final class EventsCommand extends ClientCommand {
     /** The next page. While a followed node is away, this is an empty page with the same cursor. */
     private EventsPage next(NodeClient node, Who who, EventsPage page, int size, Output output) {
         try {
-            EventsPage next = node.events(who, Optional.of(page.next()), size);
+            EventsPage next = node.events(who, Optional.of(page.next()), size, with);
             if (isAway) {
                 isAway = false;
                 output.note(node.url() + " is there again");

@@ -100,6 +100,7 @@ final class AdminCases {
     private static List<ApiCase> moves() {
         String lines = """
                 {"post":"p1","user":"u1","date_us":1500000000000000}
+                {"post":"p1","user":"u3","reaction_kind":1,"date_us":1500000000000000}
                 {"post":"p1","base_count":40,"date_us":1500000000000000}
                 {"post":"p1","user":"u2","setting":"author","date_us":1500000000000000}
                 """;

@@ -52,6 +52,10 @@ final class FakeEvents implements EventLog {
         append(shard, at.time(), record -> record.correction(key, delta));
     }
 
+    void kindChange(RegisterKey key, int kind, int delta) {
+        append(0, HybridTimestamp.ofMicros(1), record -> record.kindChange(key, kind, delta));
+    }
+
     private synchronized void append(int shard, HybridTimestamp at, Consumer<RecordBuilder> content) {
         RecordBuilder builder = new RecordBuilder(FakeNode.SELF);
         content.accept(builder);
@@ -88,10 +92,10 @@ final class FakeEvents implements EventLog {
         return shards;
     }
 
-    private FeedReader reader() {
+    private FeedReader reader(Set<Topic> topics) {
         asked.incrementAndGet();
         beforeReads.run();
-        return new FeedReader(FakeNode.SELF, shards());
+        return new FeedReader(FakeNode.SELF, shards(), topics);
     }
 
     @Override
@@ -103,12 +107,12 @@ final class FakeEvents implements EventLog {
 
     @Override
     public FeedPosition oldest() {
-        return reader().oldest(end());
+        return reader(Set.of()).oldest(end());
     }
 
     @Override
     public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
-        FeedPage page = new FeedReader(FakeNode.SELF, shards(), topics).page(after, end(), limit);
+        FeedPage page = reader(topics).page(after, end(), limit);
         shown.addAndGet(page.entries().size());
         return page;
     }

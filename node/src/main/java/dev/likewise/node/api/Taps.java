@@ -61,13 +61,19 @@ public interface Taps {
         private final TapRequest request;
 
         protected PendingTap(TapRequest request) {
+            this(request, request.change());
+        }
+
+        /** @param change makes the register, if there is one */
+        protected PendingTap(TapRequest request, Optional<Change> change) {
             super(
                     request.key(),
                     request.like(),
                     request.lastTap() == null
                             ? HybridTimestamp.ZERO
                             : request.lastTap().time(),
-                    request.age().micros());
+                    request.age().micros(),
+                    change);
             this.request = request;
         }
 

@@ -247,6 +247,7 @@ paths:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
         - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
@@ -270,6 +271,7 @@ paths:
         - $ref: "#/components/parameters/posts"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
         - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
@@ -292,6 +294,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
       responses:
         "101":
           description: a WebSocket
@@ -363,6 +366,16 @@ paths:
             minimum: 1
             maximum: 1000
             default: 1000
+        - name: with
+          in: query
+          description: further events beside the likes of posts; `comments` includes the likes of comments
+          style: form
+          explode: false
+          schema:
+            type: array
+            items:
+              type: string
+              enum: [comments, reactions, shares]
         - name: Last-Event-ID
           in: header
           description: overrides `after` for a stream, because browsers send it when they reconnect
@@ -1820,6 +1833,17 @@ components:
       schema:
         type: string
         maxLength: 512
+    liveWith:
+      name: with
+      in: query
+      description: adds `comment_count` or `reactions` to each count; on a socket, to subscriptions without an own `with`
+      style: form
+      explode: false
+      schema:
+        type: array
+        items:
+          type: string
+          enum: [comments, reactions]
     lastEventId:
       name: Last-Event-ID
       in: header
@@ -1918,7 +1942,8 @@ components:
       description: |
         Server-sent events, until either side ends the stream. The node first sends `retry` and the count of each post.
         After that it sends `event: count` when a count has changed: at once for a quiet post, and then once a `live-tick`. Every
-        `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`. A post whose
+        `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`, and what
+        `with` asks for. A post whose
         count is hidden from the viewer has no events.
       headers:
         X-Accel-Buffering:
@@ -1931,7 +1956,7 @@ components:
         text/event-stream:
           schema:
             type: string
-            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)\\}\\n\\n)*$"
+            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)(,\"comment_count\":[0-9]+)?(,\"reactions\":\\{.*\\})?\\}\\n\\n)*$"
     Feed:
       description: |
         Events in the order of the log, each once. A `text/event-stream` continues until either side ends it. It begins
@@ -2115,11 +2140,29 @@ components:
           description: |
             `like_created` and `like_removed`: a tap on this replica changed something. `count_corrected`: a tap on
             another replica won, so this replica undid what it had added or subtracted. `replica_retired`: changes to
-            that replica's part have no more events, so read your stored counts again.
+            that replica's part have no more events, so read your stored counts again. The other types come only
+            with `with`. Their deltas add up to the count of one status, of one reaction, or of the shares.
           type: string
-          enum: [like_created, like_removed, count_corrected, replica_retired]
+          enum: [like_created, like_removed, count_corrected, replica_retired, comment_changed, reaction_changed, share_changed]
+        comment:
+          description: the id of the comment or the reply; with `comment_changed`
+          type: string
+        parent:
+          description: the top comment of a reply
+          type: string
+        status:
+          description: the status that the comment has got (1) or lost (−1)
+          type: string
+          enum: [visible, pending, filtered, restricted, deleted]
+        reaction:
+          description: with `reaction_changed`
+          type: string
+        several:
+          description: the reaction is one of several that a user may have
+          type: boolean
+          const: true
         post:
-          description: null with `replica_retired`
+          description: null with `replica_retired`, and for a reply whose parent this node lacks
           type: [string, "null"]
         user:
           type: string

@@ -9,6 +9,7 @@ import dev.likewise.replication.replica.Outcome.TapResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -70,7 +71,7 @@ public final class DatedTaps {
         private final CompletableFuture<TapResult> result = new CompletableFuture<>();
 
         Pending(RegisterKey key, Change change) {
-            super(key, change);
+            super(TapRequest.plain(key, true, TapRequest.Age.now()), Optional.of(change));
         }
 
         Pending(Dated tap) {

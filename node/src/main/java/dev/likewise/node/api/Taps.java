@@ -2,7 +2,6 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
@@ -81,12 +80,6 @@ public interface Taps {
         protected PendingTap(LostTaps.Tap lost) {
             super(lost);
             this.request = TapRequest.plain(lost.key(), lost.present(), TapRequest.Age.now());
-        }
-
-        /** A write of the node itself. */
-        protected PendingTap(RegisterKey key, Change change) {
-            super(key, true, HybridTimestamp.ZERO, 0, Optional.of(change));
-            this.request = TapRequest.plain(key, true, TapRequest.Age.now());
         }
 
         /** A tap that another system took. */

@@ -199,6 +199,10 @@ final class SyncStage implements Runnable, Effects {
         Register before = register.before().register();
         Register after = register.after().register();
         boolean present = after.present();
+        if (register.key().subject().relation() == Relation.COMMENT_SETTINGS) {
+            // New settings move no column, but they decide which reactions a post shows.
+            watch.changed(register.key().subject());
+        }
         boolean judged = register.key().subject().relation() == Relation.COMMENT && before.kind() != after.kind();
         if (present != before.present() || judged) {
             watch.changed(register.key(), present);

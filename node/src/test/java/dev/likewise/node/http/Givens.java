@@ -6,8 +6,10 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Taps;
@@ -72,6 +74,16 @@ final class Givens {
     /** What the other region wrote won over a like here. */
     static void corrected(RunningNode running) {
         running.node.events.correction(0, RegisterKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));
+    }
+
+    static void changedKinds(RunningNode running) {
+        FakeEvents events = running.node.events;
+        events.kindChange(new RegisterKey(Subject.replies("c1"), "c2"), 1, 1);
+        events.kindChange(RegisterKey.like("p1", "u1"), 1, 1);
+        for (int relation : List.of(Relation.REACTION, Relation.SHARE)) {
+            events.correction(
+                    0, new RegisterKey(new Subject(relation, "p1"), "u1"), -1, new Stamp(LATER, FakeNode.SELF));
+        }
     }
 
     static void sibling(RunningNode running) {

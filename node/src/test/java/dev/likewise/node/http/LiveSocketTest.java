@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.replication.store.StoreException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,28 @@ class LiveSocketTest {
                     .isEqualTo("{\"type\":\"count\",\"post\":\"p\",\"count\":1,\"display\":\"1\",\"approx\":false}");
             running.like("p", "u2");
             assertThat(client.next("count").get("count").asLong()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void eachSubscriptionGetsOnlyTheExtrasThatItAsksFor() {
+        running.like("p", "u1");
+        try (SocketClient plain = SocketClient.of(running, "u8").subscribe("p");
+                SocketClient rich = SocketClient.to(running, "?with=comments")) {
+            plain.next("count");
+            rich.next("hello");
+            JsonNode usual = rich.subscribe("p").next("count");
+            assertThat(List.of(usual.has("comment_count"), usual.has("reactions")))
+                    .containsExactly(true, false);
+
+            rich.send("{\"type\":\"subscribe\",\"posts\":[\"p\"],\"with\":[\"reactions\"]}");
+            assertThat(rich.next("count").has("comment_count")).isFalse();
+            running.like("p", "u2");
+
+            assertThat(rich.next("count").at("/reactions/👍").asLong()).isEqualTo(2);
+            assertThat(plain.next("count").has("reactions")).isFalse();
+            rich.send("{\"type\":\"subscribe\",\"posts\":[\"p\"],\"with\":[\"shares\"]}");
+            assertThat(rich.until("error").get("field").asText()).isEqualTo("with");
         }
     }
 

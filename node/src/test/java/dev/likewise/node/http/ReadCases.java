@@ -64,12 +64,12 @@ final class ReadCases {
         ApiCase many = ApiCase.of("streams", "GET", "/v1/likes/stream", "/v1/likes/stream?posts=p1,p%2C2");
         return List.of(
                 one.named("a stream for a user")
-                        .to("/v1/posts/p1/likes/stream?user=u1")
+                        .to("/v1/posts/p1/likes/stream?user=u1&with=comments,reactions")
                         .with("X-User-Id", "u1")
                         .with("Last-Event-ID", "7"),
                 one.after(Givens::likedByMany),
                 many.named("streams for a user")
-                        .to("/v1/likes/stream?posts=p1,p2&user=u1")
+                        .to("/v1/likes/stream?posts=p1,p2&user=u1&with=comments,reactions")
                         .with("X-User-Id", "u1")
                         .with("Last-Event-ID", "7"),
                 many,
@@ -77,7 +77,7 @@ final class ReadCases {
     }
 
     private static List<ApiCase> sockets() {
-        ApiCase open = ApiCase.of("a socket", "GET", "/v1/live", "/v1/live?user=u1")
+        ApiCase open = ApiCase.of("a socket", "GET", "/v1/live", "/v1/live?user=u1&with=comments,reactions")
                 .with("X-User-Id", "u1")
                 .with("Upgrade", "websocket")
                 .with("Connection", "Upgrade")
@@ -103,6 +103,9 @@ final class ReadCases {
                 all.named("all events").after(Givens::hidden).after(Givens::likedByThree),
                 all.named("a correction").after(Givens::corrected),
                 all.named("a retired replica").after(Givens::retired),
+                all.named("events of all topics")
+                        .to("/v1/events?with=comments,reactions,shares")
+                        .after(Givens::changedKinds),
                 all.named("no events"),
                 all.named("events of one of two nodes").after(Givens::sibling),
                 all.named("followed events").with("Accept", "text/event-stream").after(Givens::liked),

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.comments;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.http.server.ProblemException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -55,7 +56,7 @@ final class CommentIds {
 
     /** The time in an id, in milliseconds since 1970. */
     static long millis(String id) {
-        return UUID.fromString(id).getMostSignificantBits() >>> 16;
+        return Comment.timeIn(id).millis();
     }
 
     static ByteBuffer write(ByteBuffer out, String id) {

@@ -1,14 +1,20 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.events.EventCursors.EventCursor;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikeReader;
+import dev.likewise.node.http.likes.Reactions;
+import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.replication.feed.FeedEvent;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import java.util.ArrayList;
@@ -19,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads pages of the feed and writes their events as JSON. Safe for all threads. */
+/** Reads pages of the feed, for some topics, and writes their events as JSON. Safe for all threads. */
 final class EventFeed {
     private static final String REPLICA_RETIRED = "replica_retired";
 
@@ -29,6 +35,11 @@ final class EventFeed {
     private static final byte[] TYPE = JsonBytes.ascii("\",\"type\":\"");
     private static final byte[] POST = JsonBytes.ascii("\",\"post\":");
     private static final byte[] USER = JsonBytes.ascii(",\"user\":");
+    private static final byte[] PARENT = JsonBytes.ascii(",\"parent\":");
+    private static final byte[] COMMENT = JsonBytes.ascii(",\"comment\":");
+    private static final byte[] STATUS = JsonBytes.ascii(",\"status\":");
+    private static final byte[] REACTION = JsonBytes.ascii(",\"reaction\":");
+    private static final byte[] SEVERAL = JsonBytes.ascii(",\"several\":true");
     private static final byte[] DELTA = JsonBytes.ascii(",\"delta\":");
     private static final byte[] AUTHOR = JsonBytes.ascii(",\"post_author\":");
     private static final byte[] AT = JsonBytes.ascii(",\"at\":\"");
@@ -43,12 +54,16 @@ final class EventFeed {
     private final NodeView view;
     private final EventCursors cursors;
     private final LikeReader reader;
+    private final Reactions reactions;
+    private final Set<Topic> topics;
 
-    EventFeed(EventLog log, NodeView view, EventCursors cursors, LikeReader reader) {
+    EventFeed(EventLog log, Services services, EventCursors cursors, Set<Topic> topics) {
         this.log = log;
-        this.view = view;
+        this.view = services.view();
         this.cursors = cursors;
-        this.reader = reader;
+        this.reader = services.reader();
+        this.reactions = services.reactions();
+        this.topics = topics;
     }
 
     /** Whether there may be events after a cursor. Never blocks. */
@@ -71,11 +86,13 @@ final class EventFeed {
     EventPage page(EventCursor after, int limit) {
         FeedPage page = read(after, limit);
         List<EventLine> lines = new ArrayList<>(page.entries().size());
+        Map<Subject, Optional<String>> posts = new HashMap<>();
         Map<String, Optional<String>> authors = new HashMap<>();
         for (FeedPage.Entry entry : page.entries()) {
-            String post = entry.event().key().subject().id();
+            Optional<String> post = posts.computeIfAbsent(entry.event().key().subject(), this::postOf);
             String cursor = cursors.text(after.with(entry.after()));
-            lines.add(line(cursor, entry.event(), authors.computeIfAbsent(post, reader::author)));
+            lines.add(
+                    line(cursor, entry.event(), post, post.flatMap(id -> authors.computeIfAbsent(id, reader::author))));
         }
         EventCursor next = after.with(page.next());
         // A consumer reads its counts again after a retirement. So retirements follow all events in those counts.
@@ -84,9 +101,18 @@ final class EventFeed {
                 : withRetired(lines, next, limit);
     }
 
+    /** Empty for a reply whose parent has not arrived, or is forgotten. */
+    private Optional<String> postOf(Subject subject) {
+        return subject.relation() == Relation.REPLY
+                ? reader.rowsOf(subject.id(), Relation.COMMENT, Optional.empty(), 1).stream()
+                        .findFirst()
+                        .map(row -> row.subject().id())
+                : Optional.of(subject.id());
+    }
+
     private FeedPage read(EventCursor after, int limit) {
         try {
-            return log.page(after.log(), limit, Set.of(FeedEvent.Topic.LIKES));
+            return log.page(after.log(), limit, topics);
         } catch (TrimmedException e) {
             throw cursors.gone(
                     "after: " + e.getMessage(), after.with(after.log().orLater(log.oldest())));
@@ -109,18 +135,38 @@ final class EventFeed {
     }
 
     /** The event for a change of this replica's credit. */
-    private EventLine line(String cursor, FeedEvent event, Optional<String> author) {
+    private EventLine line(String cursor, FeedEvent event, Optional<String> post, Optional<String> author) {
         String type = event.type().name().toLowerCase(Locale.ROOT);
         FeedEvent.Place place = event.place();
         String id = view.self() + ":" + place.shard() + "." + place.seq() + "." + place.row();
         JsonBytes json = begin(cursor, id, type);
-        json.raw(POST).string(event.key().subject().id());
-        json.raw(USER).string(event.key().member());
+        json.raw(POST);
+        post.ifPresentOrElse(json::string, () -> json.plain("null"));
+        if (event.type() == FeedEvent.Type.COMMENT_CHANGED) {
+            comment(json, event);
+        } else {
+            json.raw(USER).string(event.key().member());
+        }
+        if (event.type() == FeedEvent.Type.REACTION_CHANGED) {
+            json.raw(REACTION).string(reactions.name(event.kind()));
+            if (Relation.isReaction(event.key().subject().relation())) {
+                json.raw(SEVERAL);
+            }
+        }
         json.raw(DELTA).plain(Integer.toString(event.delta()));
         author.ifPresent(name -> json.raw(AUTHOR).string(name));
         json.raw(AT).plain(Answers.rfc3339(event.stamp().time()));
         json.raw(VERSION).plain(event.stamp().toString());
         return new EventLine(cursor, type, end(json.raw(REGION), view.self()));
+    }
+
+    private static void comment(JsonBytes json, FeedEvent event) {
+        Subject subject = event.key().subject();
+        if (subject.relation() == Relation.REPLY) {
+            json.raw(PARENT).string(subject.id());
+        }
+        json.raw(COMMENT).string(event.key().member());
+        json.raw(STATUS).string(Status.ofKind(event.kind()).label());
     }
 
     /** The event for a retirement. That replica's column changes without events from now on. */

@@ -15,9 +15,13 @@ import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -28,6 +32,7 @@ import java.util.stream.Collectors;
 public final class EventsRoute implements Route {
     private static final String SCOPE = "events:read";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
+    private static final List<String> ON_REQUEST = List.of("comments", "reactions", "shares");
     private static final String MORE = "Likewise-More";
     private static final String SIBLINGS = "Likewise-Siblings";
     private static final HeaderBlock LINES = HeaderBlock.of(
@@ -40,14 +45,14 @@ public final class EventsRoute implements Route {
             "X-Accel-Buffering", "no");
 
     private final EventHub hub;
-    private final EventFeed feed;
+    private final EventLog log;
     private final EventCursors cursors;
     private final Services services;
 
     private EventsRoute(EventHub hub, EventLog log, Services services) {
         this.hub = hub;
         this.cursors = new EventCursors(log, services.view());
-        this.feed = new EventFeed(log, services.view(), cursors, services.reader());
+        this.log = log;
         this.services = services;
     }
 
@@ -66,14 +71,19 @@ public final class EventsRoute implements Route {
         int limit = Cursor.limit(request, Cursor.LIMIT_MAX);
         String after = request.query().text(EventCursors.AFTER);
         String last = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
+        Set<Topic> topics = EnumSet.of(Topic.LIKES);
+        request.query()
+                .words("with", ON_REQUEST)
+                .forEach(word -> topics.add(Topic.valueOf(word.toUpperCase(Locale.ROOT))));
+        EventFeed feed = new EventFeed(log, services, cursors, topics);
         services.credentials().requireScope(request, SCOPE);
         if (wantsStream(request)) {
             hub.requireRoom();
             // A browser reconnects to the original URL, and sends its position in the header.
             String from = last == null || last.isEmpty() ? after : last;
-            services.respondFromDisk(responder, () -> stream(request, first(from, limit)));
+            services.respondFromDisk(responder, () -> stream(request, feed, first(feed, from, limit)));
         } else {
-            services.respondFromDisk(responder, () -> lines(first(after, limit)));
+            services.respondFromDisk(responder, () -> lines(first(feed, after, limit)));
         }
     }
 
@@ -82,7 +92,7 @@ public final class EventsRoute implements Route {
         return asked || !request.accepts(Media.NDJSON);
     }
 
-    private EventPage first(String after, int limit) {
+    private EventPage first(EventFeed feed, String after, int limit) {
         EventCursor cursor = cursors.read(after);
         try {
             return feed.page(cursor, limit);
@@ -118,7 +128,7 @@ public final class EventsRoute implements Route {
                 .collect(Collectors.joining(", "));
     }
 
-    private Response stream(Request request, EventPage first) {
+    private Response stream(Request request, EventFeed feed, EventPage first) {
         BooleanSupplier expired = () -> request.caller().isOver(services.clock().millis());
         return Response.stream(EVENTS, new EventFollower(hub, feed, cursors, services.pool(), expired, first));
     }

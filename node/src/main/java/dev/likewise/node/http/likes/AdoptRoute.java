@@ -165,7 +165,7 @@ final class AdoptRoute implements Route {
             if (like.liked()) {
                 adopted++;
                 planLike(
-                        post, like.bySession() ? timeOf(last) : register.stamp().time(), register.kind());
+                        post, like.bySession() ? timeOf(last) : register.stamp().time(), like.reaction());
             }
             if (like.liked() || register.present()) {
                 unlikes.add(new Write(new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty())));
@@ -248,7 +248,7 @@ final class AdoptRoute implements Route {
                 } else if (dated().isPresent()) {
                     Register now = result.register();
                     session = session.after(new Session.Tap(
-                            SubjectHash.of(request().post()), now.stamp().time(), now.present()));
+                            SubjectHash.of(request().post()), now.stamp().time(), now.present(), now.kind()));
                 }
                 ended();
             }

@@ -30,7 +30,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
         hub.counters().stream(1);
         viewing = new Viewing(hub, () -> request.caller().user(), out, this);
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
-        first.forEach(count -> viewing.watch(count.post(), false, count));
+        first.forEach(count -> viewing.watch(count.post(), false, count.with(), count));
     }
 
     @Override

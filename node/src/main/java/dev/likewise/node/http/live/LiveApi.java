@@ -17,6 +17,7 @@ import dev.likewise.node.http.server.WebSocket;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The routes that push counts: two streams of server-sent events, and the WebSocket. */
@@ -58,10 +59,12 @@ public final class LiveApi {
     }
 
     private void stream(Request request, Responder responder, List<String> posts) {
+        Set<String> with = request.query().words("with", LiveCount.EXTRAS);
         hub.requireRoom(posts.size());
         hub.services().reader().run(responder, reader -> {
-            List<LiveCount> first =
-                    posts.stream().map(post -> LiveCount.read(reader, post)).toList();
+            List<LiveCount> first = posts.stream()
+                    .map(post -> LiveCount.read(hub.services(), reader, post, with))
+                    .toList();
             responder.respond(Response.stream(EVENTS, new EventStream(hub, request, first)));
         });
     }
@@ -96,7 +99,8 @@ public final class LiveApi {
         @Override
         public void handle(Request request, Responder responder) {
             boolean anonymous = WebSocket.offered(request).contains(ANONYMOUS);
-            LiveSocket socket = new LiveSocket(hub, rates, request, anonymous);
+            LiveSocket socket = new LiveSocket(
+                    hub, rates, request, anonymous, request.query().words("with", LiveCount.EXTRAS));
             responder.respond(WebSocket.accept(
                     request, protocol(request), socket, hub.settings().messageBytesMax()));
         }

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,20 +114,17 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     @Override
     public void changed(Subject subject) {
-        // Hiding or showing a count also changes what clients see.
-        if (subject.relation() == Relation.LIKE || subject.relation() == Relation.HIDES_COUNT) {
-            LiveTopic topic = topics.get(subject.id());
-            if (topic == null) {
-                return;
-            }
-            // The mark also serves a woken topic: if the read at once fails, the tick reads again.
-            if (!mark(topic)) {
-                counters.conflated();
-            }
-            if (topic.wake(System.nanoTime(), tickNanos) && topic.watchers.get() <= AT_ONCE_WATCHERS_MAX) {
-                woken.add(topic);
-                scheduleAtOnce();
-            }
+        LiveTopic topic = topics.get(subject.id());
+        if (topic == null || !topic.shows(subject.relation())) {
+            return;
+        }
+        // The mark also serves a woken topic: if the read at once fails, the tick reads again.
+        if (!mark(topic)) {
+            counters.conflated();
+        }
+        if (topic.wake(System.nanoTime(), tickNanos) && topic.watchers.get() <= AT_ONCE_WATCHERS_MAX) {
+            woken.add(topic);
+            scheduleAtOnce();
         }
     }
 
@@ -210,11 +208,12 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     /** Pushes a post to a client, from the next slot of its cohort on. Call on the client's event loop. */
-    LiveTopic watch(String post, Cohort cohort, Viewing listener) {
+    LiveTopic watch(String post, Set<String> with, Cohort cohort, Viewing listener) {
         watched.incrementAndGet();
         LiveTopic topic = topics.compute(post, (id, known) -> {
             LiveTopic there = known == null ? new LiveTopic(id) : known;
             there.watchers.incrementAndGet();
+            there.readAlso(with);
             return there;
         });
         topic.listeners.computeIfAbsent(cohort, first -> new HashSet<>()).add(listener);
@@ -290,7 +289,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Reads a topic's count; false if the store failed. */
     private boolean refresh(LiveTopic topic) {
         try {
-            topic.update(LiveCount.read(services.reader(), topic.post()));
+            topic.update(LiveCount.read(services, services.reader(), topic.post(), topic.with));
             return true;
         } catch (StoreException e) {
             LOG.debug("{} could not be read; the next tick tries again", topic.post(), e);
@@ -322,6 +321,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         /** Changed only under the lock of the hub's map of topics. */
         private final AtomicInteger watchers = new AtomicInteger();
 
+        /** All extras that a watcher has asked for. Changed only under the same lock. */
+        private volatile Set<String> with = Set.of();
+
         /** From this {@link System#nanoTime} on, the post is quiet. Only the sync stage changes it. */
         private volatile long quietAt = System.nanoTime();
 
@@ -331,6 +333,22 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
         String post() {
             return post;
+        }
+
+        private void readAlso(Set<String> more) {
+            if (!with.containsAll(more)) {
+                with = Stream.concat(with.stream(), more.stream()).collect(Collectors.toUnmodifiableSet());
+            }
+        }
+
+        /** Whether a change in this relation of the post can change what a watcher sees. */
+        private boolean shows(int relation) {
+            return switch (relation) {
+                case Relation.LIKE, Relation.HIDES_COUNT -> true;
+                case Relation.COMMENT -> with.contains(LiveCount.COMMENTS);
+                case Relation.COMMENT_SETTINGS -> with.contains(LiveCount.REACTIONS);
+                default -> Relation.isReaction(relation) && with.contains(LiveCount.REACTIONS);
+            };
         }
 
         /**

@@ -40,7 +40,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     /** The members that each type of message may have; see {@code docs/live.schema.json}. */
     private static final Map<String, Set<String>> MEMBERS = Map.of(
             "auth", Set.of("type", "token"),
-            "subscribe", Set.of("type", "posts", "on"),
+            "subscribe", Set.of("type", "posts", "on", "with"),
             "unsubscribe", Set.of("type", "posts"),
             "like", Set.of("type", "post", "id", Reactions.FIELD, TapService.AGE_FIELD, TapService.TIME_FIELD),
             "unlike", Set.of("type", "post", "id", TapService.AGE_FIELD, TapService.TIME_FIELD),
@@ -59,6 +59,9 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     /** Whether the client has said that it has no token, and only watches. */
     private final boolean anonymous;
 
+    /** For a subscription that names no extras. */
+    private final Set<String> usualExtras;
+
     private final KeyedLock<String> posts = new KeyedLock<>();
     private WebSocket socket;
     private Viewing viewing;
@@ -71,7 +74,8 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private boolean flushQueued;
     private boolean over;
 
-    LiveSocket(LiveHub hub, RateLimits rates, Request request, boolean anonymous) {
+    LiveSocket(LiveHub hub, RateLimits rates, Request request, boolean anonymous, Set<String> usualExtras) {
+        this.usualExtras = usualExtras;
         this.hub = hub;
         this.services = hub.services();
         this.rates = rates;
@@ -175,7 +179,8 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             case "subscribe" ->
                 subscribe(
                         postsOf(message),
-                        message.oneOf("on", "count", "count", "display").equals("display"));
+                        message.oneOf("on", "count", "count", "display").equals("display"),
+                        extrasOf(message));
             case "unsubscribe" -> postsOf(message).forEach(viewing::unwatch);
             case "session" ->
                 session = SessionToken.decode("session", message.text("session"), credentials.requireUser(request));
@@ -186,6 +191,18 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private List<String> postsOf(JsonFields message) {
         message.require("posts");
         return message.ids("posts", postsMax());
+    }
+
+    private Set<String> extrasOf(JsonFields message) {
+        if (!message.has("with")) {
+            return usualExtras;
+        }
+        Set<String> with = Set.copyOf(message.ids("with", Integer.MAX_VALUE));
+        if (!LiveCount.EXTRAS.containsAll(with)) {
+            throw ProblemException.field(
+                    "with", "with: another value (expected: " + String.join(", ", LiveCount.EXTRAS) + ")");
+        }
+        return with;
     }
 
     private void authenticate(String token) {
@@ -229,7 +246,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         }
     }
 
-    private void subscribe(List<String> posts, boolean byDisplay) {
+    private void subscribe(List<String> posts, boolean byDisplay, Set<String> with) {
         long more =
                 posts.stream().distinct().filter(post -> !viewing.watches(post)).count();
         if (viewing.size() + more > postsMax()) {
@@ -239,8 +256,8 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         hub.requireRoom((int) more);
         List<String> unread = new ArrayList<>();
         for (String post : posts) {
-            LiveCount known = LiveCount.inMemory(services.reader(), post);
-            viewing.watch(post, byDisplay, known);
+            LiveCount known = LiveCount.inMemory(services, post, with);
+            viewing.watch(post, byDisplay, with, known);
             if (known == null) {
                 unread.add(post);
             }
@@ -248,12 +265,12 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         socket.flush();
         if (!unread.isEmpty()) {
             // If the pool is full, the next tick shows these counts.
-            services.pool().offer(() -> unread.forEach(this::read));
+            services.pool().offer(() -> unread.forEach(post -> read(post, with)));
         }
     }
 
-    private void read(String post) {
-        LiveCount found = LiveCount.read(services.reader(), post);
+    private void read(String post, Set<String> with) {
+        LiveCount found = LiveCount.read(services, services.reader(), post, with);
         socket.loop().execute(() -> {
             viewing.found(found);
             socket.flush();

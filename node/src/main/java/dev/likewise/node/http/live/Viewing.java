@@ -43,6 +43,7 @@ final class Viewing {
     /** One post and what was shown of it. */
     private static final class Watched {
         private final LiveTopic topic;
+        private final Set<String> with;
         private boolean byDisplay;
         private LiveCount latest;
         private LiveCount shown;
@@ -55,8 +56,14 @@ final class Viewing {
         /** A newer count arrived during that check. */
         private boolean askAgain;
 
-        Watched(LiveTopic topic) {
+        Watched(LiveTopic topic, Set<String> with) {
             this.topic = topic;
+            this.with = with;
+        }
+
+        /** The part of a count that this client wants; {@code null} if there is no count, or it lacks an extra. */
+        LiveCount partOf(LiveCount count) {
+            return count == null ? null : count.only(with);
         }
 
         /** Whether this count looks like the last one sent. */
@@ -91,17 +98,18 @@ final class Viewing {
      * @param byDisplay whether to send a count only if its display form changes
      * @param known the count to send at once; {@code null} to wait for the next tick
      */
-    void watch(String post, boolean byDisplay, LiveCount known) {
+    void watch(String post, boolean byDisplay, Set<String> with, LiveCount known) {
         Watched one = watched.get(post);
-        if (one == null) {
-            one = new Watched(hub.watch(post, cohort, this));
+        if (one == null || !one.with.equals(with)) {
+            unwatch(post);
+            one = new Watched(hub.watch(post, with, cohort, this), with);
             watched.put(post, one);
         }
         one.byDisplay = byDisplay;
         one.shown = null;
         one.shownHidden = false;
         // A count that a tick delivered is newer than the initial read.
-        LiveCount ticked = one.topic.latest();
+        LiveCount ticked = one.partOf(one.topic.latest());
         one.latest = one.latest != null ? one.latest : known != null ? known : ticked;
         if (one.latest != null) {
             show(one);
@@ -111,8 +119,8 @@ final class Viewing {
     /** Shows the result of a post's initial read, unless a tick was faster. */
     void found(LiveCount known) {
         Watched one = watched.get(known.post());
-        if (one != null && one.latest == null) {
-            one.latest = known;
+        if (one != null && one.latest == null && one.partOf(known) != null) {
+            one.latest = one.partOf(known);
             show(one);
         }
     }
@@ -154,8 +162,10 @@ final class Viewing {
     /** Notes that a post may have changed. Nothing is sent until {@link #push}. */
     void changed(LiveTopic topic) {
         Watched one = watched.get(topic.post());
-        if (one != null) {
-            one.latest = topic.latest();
+        // A count without this client's extras was read before the client came. The next tick reads again.
+        LiveCount latest = one == null ? null : one.partOf(topic.latest());
+        if (latest != null) {
+            one.latest = latest;
             if (!waiting.add(one)) {
                 hub.counters().conflated();
             }
@@ -192,7 +202,7 @@ final class Viewing {
 
     /** Whether the count last sent is current. A stale one would make the count jump back just after a tap. */
     private boolean stillHolds(Watched one) {
-        LiveCount now = LiveCount.inMemory(reader, one.topic.post());
+        LiveCount now = LiveCount.inMemory(hub.services(), one.topic.post(), one.with);
         return now == null || one.looksAsShown(now);
     }
 

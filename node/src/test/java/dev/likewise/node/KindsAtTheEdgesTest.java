@@ -1,0 +1,254 @@
+package dev.likewise.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Faults.LinkFault;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the API writes of comments and reactions, as feeds, streams and erasures see it. Each test has its own post. */
+// A read of a stream does not end when its thread is interrupted.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class KindsAtTheEdgesTest {
+    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String ALL = "with=comments,reactions,shares";
+
+    @TempDir
+    static Path dir;
+
+    private static TestCluster cluster;
+    private static Node us;
+    private static Node eu;
+
+    @BeforeAll
+    static void start() {
+        cluster = new TestCluster(dir);
+        us = cluster.start(cluster.config("us").with("found", "true").with("live-tick", "100ms"));
+        eu = cluster.start(cluster.config("eu").with("found", "true").with("live-tick", "100ms"));
+        cluster.awaitConverged();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theDeltasOfAllFeedsAddUpToEachCountAfterACut() throws Exception {
+        String kept = comment(us, "fed", "ann", "{'text':'my words'}");
+        String gone = comment(us, "fed", "bob", "{'text':'my words'}");
+        send(us, "PUT", "/v1/me/likes/fed", "ann", "{}");
+        cluster.awaitConverged();
+        us.faults().orElseThrow().putLinkFault("eu", CUT);
+        for (Node node : List.of(us, eu)) {
+            send(node, "DELETE", "/v1/posts/fed/comments/" + gone, "bob", "");
+            send(node, "PUT", "/v1/me/likes/fed", "bob", "{}");
+            send(node, "PUT", "/v1/me/shares/fed", "bob", "");
+            send(node, "PUT", "/v1/me/likes/fed", "ann", "{'reaction':'❤️'}");
+        }
+        send(eu, "PUT", "/v1/me/likes/fed", "cy", "{'reaction':'❤️'}");
+        send(eu, "PUT", "/v1/me/likes/fed", "cy", "{'reaction':'👍'}");
+        comment(eu, "fed", "cy", "{'text':'my words','parent':'" + kept + "'}");
+        send(eu, "PUT", "/v1/posts/fed/comments/" + kept + "/like", "cy", "");
+        us.faults().orElseThrow().healLink("eu");
+        cluster.awaitConverged();
+
+        assertThat(sums("fed", ALL))
+                .isEqualTo(Map.of(
+                        "likes",
+                        3,
+                        "👍",
+                        2,
+                        "❤️",
+                        1,
+                        "visible",
+                        1,
+                        "deleted",
+                        1,
+                        "visible under " + kept,
+                        1,
+                        "share_changed",
+                        1));
+        assertThat(sums("~comment:" + kept, ALL)).isEqualTo(Map.of("likes", 1));
+        assertThat(events(us, ALL).toString()).doesNotContain("my words");
+
+        assertThat(sums("fed", "")).isEqualTo(Map.of("likes", 3));
+        assertThat(sums("~comment:" + kept, "")).isEmpty();
+    }
+
+    @Test
+    void severalReactionsAreEventsAndACursorHoldsForAllTopics() throws Exception {
+        String start = "&after=" + cursorAtTheEnd();
+        send(us, "PUT", "/v1/posts/chat/comment-settings", "ann", "{'several_reactions':true}");
+        send(us, "PUT", "/v1/posts/chat/reactions/%F0%9F%91%8D", "bob", "");
+        send(us, "PUT", "/v1/me/likes/other", "bob", "{}");
+
+        assertThat(sums("chat", ALL)).isEqualTo(Map.of("several 👍", 1));
+        List<JsonNode> all = events(us, ALL + start);
+        assertThat(all).hasSize(3);
+        for (int i = 0; i < all.size(); i++) {
+            assertThat(events(us, ALL + "&after=" + all.get(i).get("cursor").asText()))
+                    .isEqualTo(all.subList(i + 1, all.size()));
+        }
+        JsonNode like = events(us, start).get(0);
+        assertThat(all).extracting(event -> event.get("event_id")).containsOnlyOnce(like.get("event_id"));
+    }
+
+    @Test
+    void aStreamGetsCommentsAndReactionsOfAnotherRegionUnlessTheCountIsHidden() throws Exception {
+        try (Stream<JsonNode> plainStream = watch("posts=seen");
+                Stream<JsonNode> richStream = watch("posts=seen,last&with=comments,reactions")) {
+            Iterator<JsonNode> plain = plainStream.iterator();
+            Iterator<JsonNode> rich = richStream.iterator();
+            plain.next();
+            assertThat(rich.next().get("reactions")).isEmpty();
+            rich.next();
+
+            comment(us, "seen", "ann", "{'text':'hello'}");
+            assertThat(rich.next().get("comment_count").asInt()).isOne();
+            send(us, "PUT", "/v1/me/likes/seen", "ann", "{}");
+            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":1}"));
+            assertThat(plain.next())
+                    .isEqualTo(json("{\"post\":\"seen\",\"count\":1,\"display\":\"1\",\"approx\":false}"));
+            send(us, "PUT", "/v1/me/likes/seen", "ann", "{'reaction':'❤️'}");
+            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"❤️\":1}"));
+            send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{}");
+            send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{'several_reactions':true}");
+            assertThat(rich.next().get("reactions")).isEmpty();
+            send(us, "PUT", "/v1/posts/seen/reactions/%F0%9F%91%8D", "bob", "");
+            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":1}"));
+
+            send(us, "PUT", "/v1/posts/seen/settings", "ann", "{'author':'ann','hide_count':true}");
+            cluster.awaitConverged();
+            comment(us, "seen", "bob", "{'text':'hello'}");
+            cluster.awaitConverged();
+            comment(us, "last", "bob", "{'text':'hello'}");
+            assertThat(rich.next().get("post").asText()).isEqualTo("last");
+        }
+    }
+
+    @Test
+    void aUserIsForgottenAlsoInTheMentionOfAReplyThatTheUserHasDeleted() throws Exception {
+        String top = comment(us, "talk", "ann", "{'text':'first'}");
+        String own = comment(us, "talk", "leaver", "{'text':'second','parent':'" + top + "'}");
+        comment(us, "talk", "bob", "{'text':'third','parent':'" + own + "'}");
+        comment(us, "talk2", "leaver", "{'text':'fourth'}");
+        send(us, "DELETE", "/v1/posts/talk/comments/" + own, "leaver", "");
+        cluster.awaitConverged();
+        String replies = "/v1/posts/talk/comments/" + top + "/replies";
+        assertThat(send(eu, "GET", replies, "ann", "")).contains("leaver");
+
+        us.erasures()
+                .order(List.of(new Erasure(Erasure.Kind.USER, "leaver")))
+                .toCompletableFuture()
+                .get();
+
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            assertThat(send(eu, "GET", replies, "ann", "")).contains("third").doesNotContain("leaver");
+            assertThat(send(eu, "GET", "/v1/posts/talk2/comments", "ann", "")).doesNotContain("fourth");
+        });
+    }
+
+    /** The deltas of a post in both feeds, by what they count. Sums of 0 are left out. */
+    private static Map<String, Integer> sums(String post, String query) {
+        Map<String, Integer> sums = new HashMap<>();
+        Stream.of(us, eu)
+                .flatMap(node -> events(node, query).stream())
+                .filter(event -> event.get("post").asText().equals(post))
+                .forEach(event -> sums.merge(counted(event), event.get("delta").asInt(), Integer::sum));
+        sums.values().removeIf(sum -> sum == 0);
+        return sums;
+    }
+
+    private static String counted(JsonNode event) {
+        return switch (event.get("type").asText()) {
+            case "reaction_changed" ->
+                (event.has("several") ? "several " : "") + event.get("reaction").asText();
+            case "comment_changed" ->
+                event.get("status").asText()
+                        + (event.has("parent") ? " under " + event.get("parent").asText() : "");
+            case "share_changed" -> "share_changed";
+            default -> "likes";
+        };
+    }
+
+    private static List<JsonNode> events(Node node, String query) {
+        return send(node, "GET", "/v1/events?" + query, "any", "")
+                .lines()
+                .map(KindsAtTheEdgesTest::json)
+                .toList();
+    }
+
+    private static String cursorAtTheEnd() throws Exception {
+        cluster.awaitConverged();
+        return CLIENT.send(request(us, "/v1/events?after=end").build(), HttpResponse.BodyHandlers.discarding())
+                .headers()
+                .firstValue("Likewise-Cursor")
+                .orElseThrow();
+    }
+
+    /** The counts of a stream in eu. A heartbeat repeats a count, so repeats are left out. */
+    private static Stream<JsonNode> watch(String query) throws Exception {
+        return CLIENT.send(request(eu, "/v1/likes/stream?" + query).build(), HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .filter(line -> line.startsWith("data: "))
+                .map(line -> json(line.substring("data: ".length())))
+                .distinct();
+    }
+
+    private static String comment(Node node, String post, String user, String body) {
+        return json(send(node, "POST", "/v1/posts/" + post + "/comments", user, body))
+                .get("id")
+                .asText();
+    }
+
+    /** @param body JSON with single quotes */
+    private static String send(Node node, String method, String path, String user, String body) {
+        HttpResponse<String> answer = CLIENT.sendAsync(
+                        request(node, path)
+                                .header("X-User-Id", user)
+                                .header("Content-Type", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
+        return answer.body();
+    }
+
+    private static HttpRequest.Builder request(Node node, String path) {
+        return HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path));
+    }
+
+    private static JsonNode json(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

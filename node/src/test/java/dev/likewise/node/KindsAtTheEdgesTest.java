@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the API writes of comments and reactions, as feeds, streams and erasures see it. Each test has its own post. */
 // A read of a stream does not end when its thread is interrupted.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 45, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KindsAtTheEdgesTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -119,6 +119,8 @@ class KindsAtTheEdgesTest {
 
     @Test
     void aStreamGetsCommentsAndReactionsOfAnotherRegionUnlessTheCountIsHidden() throws Exception {
+        // The later change of these settings then moves no column.
+        send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{'deleted':'hide'}");
         try (Stream<JsonNode> plainStream = watch("posts=seen");
                 Stream<JsonNode> richStream = watch("posts=seen,last&with=comments,reactions")) {
             Iterator<JsonNode> plain = plainStream.iterator();
@@ -135,11 +137,12 @@ class KindsAtTheEdgesTest {
                     .isEqualTo(json("{\"post\":\"seen\",\"count\":1,\"display\":\"1\",\"approx\":false}"));
             send(us, "PUT", "/v1/me/likes/seen", "ann", "{'reaction':'❤️'}");
             assertThat(rich.next().get("reactions")).isEqualTo(json("{\"❤️\":1}"));
-            send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{}");
+
             send(us, "PUT", "/v1/posts/seen/comment-settings", "ann", "{'several_reactions':true}");
             assertThat(rich.next().get("reactions")).isEmpty();
             send(us, "PUT", "/v1/posts/seen/reactions/%F0%9F%91%8D", "bob", "");
-            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":1}"));
+            send(us, "PUT", "/v1/posts/seen/reactions/%F0%9F%91%8D", "cy", "");
+            assertThat(rich.next().get("reactions")).isEqualTo(json("{\"👍\":2}"));
 
             send(us, "PUT", "/v1/posts/seen/settings", "ann", "{'author':'ann','hide_count':true}");
             cluster.awaitConverged();

@@ -2160,7 +2160,8 @@ components:
         several:
           description: the reaction is one of several that a user may have
           type: boolean
-          const: true
+          not:
+            const: false
         post:
           description: null with `replica_retired`, and for a reply whose parent this node lacks
           type: [string, "null"]

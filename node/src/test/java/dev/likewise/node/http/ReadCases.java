@@ -96,7 +96,8 @@ final class ReadCases {
     }
 
     private static List<ApiCase> events() {
-        ApiCase page = ApiCase.of("events", "GET", "/v1/events", "/v1/events?after=" + EVENTS_CURSOR + "&limit=3");
+        ApiCase page =
+                ApiCase.of("events", "GET", "/v1/events", "/v1/events?after=" + EVENTS_CURSOR + "&limit=3&with=shares");
         ApiCase all = page.to("/v1/events");
         return List.of(
                 page.with("Last-Event-ID", EVENTS_CURSOR).after(Givens::likedByThree),

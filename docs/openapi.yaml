@@ -247,6 +247,7 @@ paths:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
         - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
@@ -270,6 +271,7 @@ paths:
         - $ref: "#/components/parameters/posts"
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
         - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
@@ -292,6 +294,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/liveWith"
       responses:
         "101":
           description: a WebSocket
@@ -363,6 +366,16 @@ paths:
             minimum: 1
             maximum: 1000
             default: 1000
+        - name: with
+          in: query
+          description: further events beside the likes of posts; `comments` includes the likes of comments
+          style: form
+          explode: false
+          schema:
+            type: array
+            items:
+              type: string
+              enum: [comments, reactions, shares]
         - name: Last-Event-ID
           in: header
           description: overrides `after` for a stream, because browsers send it when they reconnect
@@ -1820,6 +1833,17 @@ components:
       schema:
         type: string
         maxLength: 512
+    liveWith:
+      name: with
+      in: query
+      description: adds `comment_count` or `reactions` to each count; on a socket, to subscriptions without an own `with`
+      style: form
+      explode: false
+      schema:
+        type: array
+        items:
+          type: string
+          enum: [comments, reactions]
     lastEventId:
       name: Last-Event-ID
       in: header
@@ -1918,7 +1942,8 @@ components:
       description: |
         Server-sent events, until either side ends the stream. The node first sends `retry` and the count of each post.
         After that it sends `event: count` when a count has changed: at once for a quiet post, and then once a `live-tick`. Every
-        `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`. A post whose
+        `live-beat` (15 s) it repeats one of the counts. `data` is `{"post","count","display","approx"}`, and what
+        `with` asks for. A post whose
         count is hidden from the viewer has no events.
       headers:
         X-Accel-Buffering:
@@ -1931,7 +1956,7 @@ components:
         text/event-stream:
           schema:
             type: string
-            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)\\}\\n\\n)*$"
+            pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)(,\"comment_count\":[0-9]+)?(,\"reactions\":\\{.*\\})?\\}\\n\\n)*$"
     Feed:
       description: |
         Events in the order of the log, each once. A `text/event-stream` continues until either side ends it. It begins
@@ -2115,11 +2140,30 @@ components:
           description: |
             `like_created` and `like_removed`: a tap on this replica changed something. `count_corrected`: a tap on
             another replica won, so this replica undid what it had added or subtracted. `replica_retired`: changes to
-            that replica's part have no more events, so read your stored counts again.
+            that replica's part have no more events, so read your stored counts again. The other types come only
+            with `with`. Their deltas add up to the count of one status, of one reaction, or of the shares.
           type: string
-          enum: [like_created, like_removed, count_corrected, replica_retired]
+          enum: [like_created, like_removed, count_corrected, replica_retired, comment_changed, reaction_changed, share_changed]
+        comment:
+          description: the id of the comment or the reply; with `comment_changed`
+          type: string
+        parent:
+          description: the top comment of a reply
+          type: string
+        status:
+          description: the status that the comment has got (1) or lost (−1)
+          type: string
+          enum: [visible, pending, filtered, restricted, deleted]
+        reaction:
+          description: with `reaction_changed`
+          type: string
+        several:
+          description: the reaction is one of several that a user may have
+          type: boolean
+          not:
+            const: false
         post:
-          description: null with `replica_retired`
+          description: null with `replica_retired`, and for a reply whose parent this node lacks
           type: [string, "null"]
         user:
           type: string
@@ -2755,7 +2799,7 @@ components:
           type: string
         credits:
           type: object
-          description: by how much each replica has counted this like
+          description: by how much each replica has counted this like; `REPLICA#2` has counted it as reaction 2
           additionalProperties:
             type: integer
     Counts:
@@ -3145,7 +3189,7 @@ components:
           description: the whole id of a replica
     DumpLine:
       description: >-
-        A like has `post` and `user`. A base count has `post` and `base_count`. The setting `author` has `post` and
+        A like has `post` and `user`. A base count has `post` and `base_count`. The settings `author`, `share` and `save` have `post` and
         `user`, `hide_count` has `post`, and `hide_counts` has `user`. No user is called U+10FFFF.
       type: object
       required: [date_us]
@@ -3168,7 +3212,12 @@ components:
           maximum: 500000000
         setting:
           type: string
-          enum: [author, hide_count, hide_counts]
+          enum: [author, hide_count, hide_counts, share, save]
+        reaction_kind:
+          description: the place of a like's reaction in the setting `reactions`; missing for the first one
+          type: integer
+          minimum: 0
+          maximum: 31
     ImportOutcomes:
       type: object
       required: [outcomes]
@@ -3218,6 +3267,10 @@ components:
       type: object
       required: [receipt, state, likes]
       properties:
+        comments:
+          description: comments that are not deleted yet; of a post, only its top comments. Missing if there are none
+          type: integer
+          format: int64
         receipt:
           $ref: "#/components/schemas/ErasureReceipt"
         state:
@@ -3462,16 +3515,21 @@ components:
       properties:
         kind:
           type: string
-          enum: [own_column, derived_column, foreign_column, count, member_row_missing, member_row_stray, unreadable]
+          enum: [own_column, derived_column, foreign_column, count, member_row_missing, member_row_stray, unreadable, damaged_comment]
         shard:
           type: integer
         post:
           type: [string, "null"]
+        of:
+          description: >-
+            what is counted, such as `visible comments` or `reaction 2`; missing for likes. For replies and reports,
+            `post` is the id of the comment. For a user's own rows it is a hash, as in an erasure receipt.
+          type: string
         user:
           description: for a row, the user whose list it belongs to
           type: string
         replica:
-          description: the replica that owns the column
+          description: the replica that owns the column, with `#` and the kind for a reaction or a status
           type: string
         expected:
           description: the value that follows from the registers

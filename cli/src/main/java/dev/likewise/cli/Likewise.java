@@ -3,6 +3,8 @@ package dev.likewise.cli;
 import dev.likewise.cli.command.AuditCommand;
 import dev.likewise.cli.command.BackupCommand;
 import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.command.CommentCommand;
+import dev.likewise.cli.command.CommentsCommand;
 import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
@@ -15,6 +17,7 @@ import dev.likewise.cli.command.LikedCommand;
 import dev.likewise.cli.command.LinkCommand;
 import dev.likewise.cli.command.ListCommand;
 import dev.likewise.cli.command.MembersCommand;
+import dev.likewise.cli.command.ModerateCommand;
 import dev.likewise.cli.command.PeersCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.StatusCommand;
@@ -89,6 +92,9 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new LikedCommand(shell))
                 .addSubcommand(new ListCommand.Likers(shell))
                 .addSubcommand(new ListCommand.Likes(shell))
+                .addSubcommand(new CommentCommand(shell))
+                .addSubcommand(new CommentsCommand(shell))
+                .addSubcommand(new ModerateCommand(shell))
                 .addSubcommand(new VectorCommand(shell))
                 .addSubcommand(new ExplainCommand(shell))
                 .addSubcommand(new CompareCommand(shell))
@@ -126,6 +132,8 @@ final class Likewise extends BaseCommand {
                 .registerConverter(Duration.class, text -> duration(text, "s"))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         colour ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
+                // Else the comment "@ann" would publish the file "ann".
+                .setExpandAtFiles(false)
                 .setUsageHelpWidth(100)
                 .setUsageHelpAutoWidth(false)
                 .setParameterExceptionHandler(new ErrorReport(shell)::wrongUse)

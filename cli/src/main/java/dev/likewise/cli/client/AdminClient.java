@@ -91,6 +91,17 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
+    /** The comments that wait for a moderator. */
+    public Answer<CommentPage> queue(CommentPage.Place place) {
+        return caller.send(place.in(get("v1", "admin", "comments", "queue")), CommentPage::of);
+    }
+
+    /** Sets the status of a comment. */
+    public Answer<CommentPage.Shown> judge(String id, String status) {
+        HttpCall call = who.call("PUT", "v1", "admin", "comments", id, "status");
+        return caller.send(call.withJson(JsonText.of(Map.of("status", status))), CommentPage.Shown.class);
+    }
+
     /** The node's links. */
     public Answer<List<PeerStatus>> peers() {
         return caller.send(get("v1", "admin", "peers"), json -> json.list("peers", PeerStatus.class));

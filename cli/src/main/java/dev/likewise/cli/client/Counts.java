@@ -15,11 +15,24 @@ import java.util.Optional;
  * @param behind regions that the node heard nothing from lately
  */
 public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<String> behind) {
+    /** The first reaction, unless the setting {@code reactions} names another one. */
+    private static final String PLAIN_LIKE = "👍";
+
     static Counts of(JsonObject json) {
         return new Counts(
                 json.objects("posts", Counted::of),
                 json.optionalText("as_of").flatMap(Counts::instant),
                 json.texts("behind"));
+    }
+
+    /** How many users have each reaction; empty if the answer does not say. */
+    static Map<String, Long> reactionsIn(JsonObject json) {
+        Map<String, Long> reactions = new LinkedHashMap<>();
+        if (json.has("reactions")) {
+            JsonObject given = json.object("reactions");
+            given.members().keySet().forEach(name -> reactions.put(name, given.number(name)));
+        }
+        return reactions;
     }
 
     private static Optional<Instant> instant(String text) {
@@ -38,16 +51,38 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
      * @param approx whether {@code display} is rounded
      * @param hidden whether the author or the viewer hides the count
      * @param liked whether the user likes the post, if the user is known
+     * @param reactions how many users have each reaction; empty if the node does not say
+     * @param mine the user's reactions
+     * @param comments the number of visible top comments; 0 if the node does not say
      */
-    public record Counted(long count, String display, boolean approx, boolean hidden, Optional<Boolean> liked) {
+    public record Counted(
+            long count,
+            String display,
+            boolean approx,
+            boolean hidden,
+            Optional<Boolean> liked,
+            Map<String, Long> reactions,
+            List<String> mine,
+            long comments) {
         static Counted of(JsonObject json) {
-            Optional<Boolean> liked = json.has("liked") ? Optional.of(json.flag("liked")) : Optional.empty();
-            return json.optionalFlag("hidden")
-                    ? new Counted(0, "", false, true, liked)
-                    : new Counted(json.number("count"), json.text("display"), json.flag("approx"), false, liked);
+            boolean hidden = json.optionalFlag("hidden");
+            return new Counted(
+                    hidden ? 0 : json.number("count"),
+                    hidden ? "" : json.text("display"),
+                    !hidden && json.flag("approx"),
+                    hidden,
+                    json.has("liked") ? Optional.of(json.flag("liked")) : Optional.empty(),
+                    reactionsIn(json),
+                    json.texts("mine"),
+                    json.has("comment_count") ? json.number("comment_count") : 0);
         }
 
-        /** The members as the node sent them. */
+        /** Whether the reactions say more than the count. They do not if all are plain likes. */
+        public boolean hasReactions() {
+            return !reactions.isEmpty() && !reactions.equals(Map.of(PLAIN_LIKE, count));
+        }
+
+        /** The members as the node sent them; reactions and comments only if there are any. */
         public Map<String, Object> json() {
             Map<String, Object> json = new LinkedHashMap<>();
             if (hidden) {
@@ -58,6 +93,15 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
                 json.put("approx", approx);
             }
             liked.ifPresent(value -> json.put("liked", value));
+            if (hasReactions()) {
+                json.put("reactions", reactions);
+            }
+            if (!mine.isEmpty() && (hasReactions() || !mine.equals(List.of(PLAIN_LIKE)))) {
+                json.put("mine", mine);
+            }
+            if (comments > 0) {
+                json.put("comment_count", comments);
+            }
             return json;
         }
     }

@@ -28,6 +28,9 @@ public final class NodeClient implements AutoCloseable {
     /** The most posts of one lookup. */
     private static final int LOOKUP_POSTS_MAX = 200;
 
+    /** The same for a lookup with comments. */
+    private static final int LOOKUP_COMMENTED_POSTS_MAX = 50;
+
     private final Caller caller;
 
     public NodeClient(URI url, Duration timeout, Consumer<String> trace) {
@@ -61,23 +64,52 @@ public final class NodeClient implements AutoCloseable {
         return caller.send(call, TapAnswer::of);
     }
 
+    /** A like with a reaction. It replaces the user's reaction. */
+    public Answer<TapAnswer> react(Who who, String post, String reaction) {
+        HttpCall call = who.call("POST", "v1", "posts", post, "likes");
+        return caller.send(call.withJson(JsonText.of(Map.of("reaction", reaction))), TapAnswer::of);
+    }
+
+    /**
+     * Sets one reaction on a post that allows several, and returns the counts of all.
+     *
+     * @param present false takes the reaction back
+     */
+    public Answer<Map<String, Long>> oneOfSeveralReactions(Who who, String post, String reaction, boolean present) {
+        return caller.send(
+                who.call(present ? "PUT" : "DELETE", "v1", "posts", post, "reactions", reaction), Counts::reactionsIn);
+    }
+
+    /** The calls for the comments of a post. */
+    public CommentClient comments(Who who, String post) {
+        return new CommentClient(caller, who, post);
+    }
+
+    /** The comments that wait for a moderator. */
+    public Answer<CommentPage> queue(Who who, CommentPage.Place place) {
+        return caller.send(place.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
+    }
+
     /**
      * Counts of posts in the given order, with {@code liked} if the user is known. Sends as many calls as necessary.
      */
     public Answer<Map<String, Counted>> counts(Who who, List<String> posts) {
-        return freshCounts(who, posts).map(Counts::posts);
+        return freshCounts(who, posts, false).map(Counts::posts);
     }
 
     /**
      * The same with the age of the last counts. Posts are in the body, because an id in a query cannot have a comma.
+     *
+     * @param full whether to count reactions and comments too
      */
-    public Answer<Counts> freshCounts(Who who, List<String> posts) {
+    public Answer<Counts> freshCounts(Who who, List<String> posts, boolean full) {
+        int most = full ? LOOKUP_COMMENTED_POSTS_MAX : LOOKUP_POSTS_MAX;
         Map<String, Counted> all = new LinkedHashMap<>();
         Answer<Counts> last = null;
-        for (int start = 0; start < posts.size(); start += LOOKUP_POSTS_MAX) {
-            List<String> some = posts.subList(start, Math.min(posts.size(), start + LOOKUP_POSTS_MAX));
-            last = caller.send(
-                    who.call("POST", "v1", "likes:lookup").withJson(JsonText.of(Map.of("posts", some))), Counts::of);
+        for (int start = 0; start < posts.size(); start += most) {
+            List<String> some = posts.subList(start, Math.min(posts.size(), start + most));
+            HttpCall call = who.call("POST", "v1", "likes:lookup").withJson(JsonText.of(Map.of("posts", some)));
+            last = caller.send(full ? call.withQuery("with", "reactions,comments") : call, Counts::of);
             all.putAll(last.value().posts());
         }
         if (last == null) {

@@ -33,7 +33,10 @@ public final class Refused extends Failure {
     static Refused of(URI url, String option, HttpAnswer answer) {
         int status = answer.status();
         String problem = problem(answer);
-        String message = status == 404 && !NO_ROUTE.contains(problem)
+        // Another port or another token does not help if a comment is missing, or belongs to somebody else.
+        boolean plain = (status == 404 && !NO_ROUTE.contains(problem))
+                || (status == 403 && !isText(answer) && !problem.contains("scope"));
+        String message = plain
                 ? url + ": " + problem
                 : url + " " + said(status) + " (" + status + ": " + problem + "): " + remedy(answer, url, option);
         return new Refused(message, status, retryAfter(answer));

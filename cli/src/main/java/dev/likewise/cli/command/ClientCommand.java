@@ -8,6 +8,8 @@ import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
+import dev.likewise.node.http.comments.CommentIds;
+import dev.likewise.node.http.server.ProblemException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -289,6 +291,15 @@ public abstract class ClientCommand extends BaseCommand {
         try {
             return Ids.check(what, id);
         } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
+    }
+
+    /** The id of a comment, in lower case. */
+    static String checkComment(String what, String id) {
+        try {
+            return CommentIds.check(what, id);
+        } catch (ProblemException e) {
             throw Failure.usage(e.getMessage(), e);
         }
     }

@@ -11,21 +11,27 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise count}. */
 @Command(
         name = "count",
-        description = "Shows the like counts of posts, from the nearest node.",
+        description = "Shows the like counts of posts, from the nearest node. Also shows reactions and the number of"
+                + " comments, if there are any.",
         footer = {
             "",
-            "-q prints only the numbers, one per line.",
+            "-q prints only the numbers of likes, one per line.",
             "",
             "Examples:",
             "  likewise count p1",
@@ -49,7 +55,7 @@ public final class CountCommand extends ClientCommand {
         Who who = who();
         Nearest nearest = nearest();
         Answer<Map<String, Counted>> answer = nearest.call(node -> {
-            Answer<Counts> counts = node.freshCounts(who, names);
+            Answer<Counts> counts = node.freshCounts(who, names, output.isJson() || !output.isQuiet());
             doubt(node, counts.value()).ifPresent(output::warning);
             return counts.map(Counts::posts);
         });
@@ -112,17 +118,34 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
+    /** Has the columns for reactions and comments only if some post has any. */
     private static Table table(Map<String, Counted> counts, boolean withLiked) {
-        Table table = withLiked ? new Table("POST", "COUNT", "SHOWN", "LIKED") : new Table("POST", "COUNT", "SHOWN");
+        Map<String, Function<Counted, Object>> columns = new LinkedHashMap<>();
+        columns.put("COUNT", counted -> counted.hidden() ? "hidden" : (Object) counted.count());
+        columns.put("SHOWN", Counted::display);
+        if (withLiked) {
+            columns.put("LIKED", counted -> counted.liked().orElse(false) ? "yes" : "no");
+        }
+        if (counts.values().stream().anyMatch(counted -> counted.comments() > 0)) {
+            columns.put("COMMENTS", Counted::comments);
+        }
+        if (counts.values().stream().anyMatch(Counted::hasReactions)) {
+            columns.put("REACTIONS", counted -> reactions(counted.reactions()));
+        }
+        Table table = new Table(
+                Stream.concat(Stream.of("POST"), columns.keySet().stream()).toList());
         counts.forEach((post, counted) -> {
-            Object count = counted.hidden() ? "hidden" : (Object) counted.count();
-            String liked = counted.liked().orElse(false) ? "yes" : "no";
-            if (withLiked) {
-                table.row(post, count, counted.display(), liked);
-            } else {
-                table.row(post, count, counted.display());
-            }
+            List<Object> row = new ArrayList<>(List.of(post));
+            columns.values().forEach(column -> row.add(column.apply(counted)));
+            table.row(row);
         });
         return table;
+    }
+
+    /** {@code 👍 12, ❤️ 1}. */
+    static String reactions(Map<String, Long> counts) {
+        return counts.entrySet().stream()
+                .map(reaction -> reaction.getKey() + " " + Text.grouped(reaction.getValue()))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -1,19 +1,25 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.Answer;
-import dev.likewise.cli.client.Nearest;
+import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.TapAnswer;
+import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code like} and {@code unlike}. */
 public abstract class TapCommand extends ClientCommand {
+    /** The status for a reaction that does not fit the post's setting {@code several_reactions}. */
+    private static final int OTHER_SETTING = 409;
+
     @Parameters(paramLabel = "POST", description = "The post.")
     String post;
 
@@ -37,8 +43,38 @@ public abstract class TapCommand extends ClientCommand {
                 "  likewise like p1 --token-file u1.jwt --url https://us.example.com --url https://eu.example.com"
             })
     public static final class Like extends TapCommand {
+        @Option(
+                names = "--reaction",
+                paramLabel = "REACTION",
+                description = "One of the nodes' reactions. It replaces the user's earlier one, unless the post"
+                        + " allows several.")
+        String reaction;
+
         public Like(Shell shell) {
             super(shell, true);
+        }
+
+        @Override
+        void tap(Output output, NodeClient node, Who who) {
+            if (reaction == null) {
+                print(output, who, node.tap(who, post, true, false));
+                return;
+            }
+            Answer<TapAnswer> answer;
+            try {
+                answer = node.react(who, post, reaction);
+            } catch (Refused e) {
+                if (e.status() != OTHER_SETTING) {
+                    throw e;
+                }
+                tapOneOfSeveral(output, node, who, reaction);
+                return;
+            }
+            if (answer.value().superseded()) {
+                print(output, who, answer);
+            } else {
+                print(output, who, reaction, answer.map(tap -> tap.counted().reactions()), where(answer));
+            }
         }
     }
 
@@ -51,53 +87,89 @@ public abstract class TapCommand extends ClientCommand {
         @Option(names = "--strict", description = "Fail with exit code 4 if the user does not like the post.")
         boolean strict;
 
+        @Option(
+                names = "--reaction",
+                paramLabel = "REACTION",
+                description = "Take only this reaction back, on a post that allows several.")
+        String reaction;
+
         public Unlike(Shell shell) {
             super(shell, false);
         }
 
         @Override
-        boolean strict() {
-            return strict;
+        void tap(Output output, NodeClient node, Who who) {
+            if (reaction == null) {
+                print(output, who, node.tap(who, post, false, strict));
+                return;
+            }
+            if (strict) {
+                throw Failure.usage("--strict is for likes: give either --strict or --reaction");
+            }
+            try {
+                tapOneOfSeveral(output, node, who, reaction);
+            } catch (Refused e) {
+                throw e.status() == OTHER_SETTING
+                        ? Failure.refused("a user has only one reaction to " + post + ": leave out --reaction")
+                        : e;
+            }
         }
     }
 
-    /** Whether nodes refuse to unlike a post that is not liked. */
-    boolean strict() {
-        return false;
-    }
+    /** Sends the tap to this node, and prints the answer. */
+    abstract void tap(Output output, NodeClient node, Who who);
 
     @Override
     protected final int run(Output output) {
         checkId("post", post);
         Who who = whoRequired();
-        Nearest nearest = nearest();
-        Answer<TapAnswer> answer = nearest.call(node -> node.tap(who, post, like, strict()));
-        output.result(
-                answer.bodyWithNode(),
-                sentence(answer.value(), who.user().orElse("you")) + " (" + answer.label() + disks(answer.value())
-                        + ")");
-        return ExitCode.OK;
+        return nearest().call(node -> {
+            tap(output, node, who);
+            return ExitCode.OK;
+        });
     }
 
-    private static String disks(TapAnswer tap) {
-        return switch (tap.durability()) {
+    final void tapOneOfSeveral(Output output, NodeClient node, Who who, String reaction) {
+        Answer<Map<String, Long>> answer = node.oneOfSeveralReactions(who, post, reaction, like);
+        print(output, who, reaction, answer, " (" + answer.label() + ")");
+    }
+
+    final void print(Output output, Who who, Answer<TapAnswer> answer) {
+        output.result(answer.bodyWithNode(), sentence(post, like, who, answer));
+    }
+
+    final void print(Output output, Who who, String reaction, Answer<Map<String, Long>> answer, String where) {
+        String all = answer.value().isEmpty() ? "" : ": " + CountCommand.reactions(answer.value());
+        String sentence = post + (like ? " has " : " has no ") + reaction + " from "
+                + who.user().orElse("you");
+        output.result(answer.bodyWithNode(), Text.printable(sentence + all + where));
+    }
+
+    /** @param liked the post or the comment */
+    static String sentence(String liked, boolean like, Who who, Answer<TapAnswer> answer) {
+        TapAnswer tap = answer.value();
+        String rest = who.user().orElse("you") + ": " + count(tap) + where(answer);
+        if (tap.superseded()) {
+            return "a newer tap stands, " + liked + (tap.liked() ? " is liked by " : " is not liked by ") + rest;
+        }
+        if (like) {
+            return liked + (tap.changed() ? " is now liked by " : " was already liked by ") + rest;
+        }
+        return liked + (tap.changed() ? " is no longer liked by " : " was not liked by ") + rest;
+    }
+
+    private static String count(TapAnswer tap) {
+        return tap.counted().hidden()
+                ? "count hidden"
+                : Text.count(tap.counted().count(), "like");
+    }
+
+    private static String where(Answer<TapAnswer> answer) {
+        String disks = switch (answer.value().durability()) {
             case "region" -> ", on two disks";
             case "node" -> ", on one disk";
             default -> "";
         };
-    }
-
-    private String sentence(TapAnswer tap, String name) {
-        String count = tap.counted().hidden()
-                ? "count hidden"
-                : Text.count(tap.counted().count(), "like");
-        if (tap.superseded()) {
-            return "a newer tap stands, " + post + (tap.liked() ? " is liked by " : " is not liked by ") + name + ": "
-                    + count;
-        }
-        if (like) {
-            return post + (tap.changed() ? " is now liked by " : " was already liked by ") + name + ": " + count;
-        }
-        return post + (tap.changed() ? " is no longer liked by " : " was not liked by ") + name + ": " + count;
+        return " (" + answer.label() + disks + ")";
     }
 }

@@ -40,17 +40,37 @@ public final class Output {
 
     /** One JSON object on one line. */
     public void json(Object object) {
-        line(JsonText.of(object));
+        line(Text.printableJson(JsonText.of(object)));
     }
 
     /** Prints a result of one line: the object with {@code --json}, else the text. */
     public void result(Object object, String text) {
-        line(json ? JsonText.of(object) : text);
+        if (json) {
+            json(object);
+        } else {
+            line(text);
+        }
     }
 
     public void line(String text) {
         shell.out().println(text);
         shell.out().flush();
+    }
+
+    /** A line that stands out. The text may come from outside. */
+    public void heading(String text) {
+        line(Paint.BOLD.on(Text.printable(text), colour()));
+    }
+
+    /**
+     * People's words. Each line on the screen begins with the margin, so the words cannot pass for the command's own
+     * output.
+     */
+    public void quote(String margin, String words) {
+        int room = shell.columns().orElse(Integer.MAX_VALUE) - Text.width(margin);
+        words.lines()
+                .flatMap(line -> Text.wrapped(Text.printable(line.replace("\t", "    ")), room).stream())
+                .forEach(line -> line(margin + line));
     }
 
     /** A verdict, in its colour. */

@@ -1,6 +1,7 @@
 package dev.likewise.cli.shell;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -62,7 +63,7 @@ public final class Text {
     public static String printable(String text) {
         StringBuilder safe = null;
         for (int i = 0; i < text.length(); i++) {
-            if (Character.isISOControl(text.charAt(i)) || isBidiControl(text.charAt(i))) {
+            if (isControl(text.charAt(i))) {
                 if (safe == null) {
                     safe = new StringBuilder(text);
                 }
@@ -70,6 +71,27 @@ public final class Text {
             }
         }
         return safe == null ? text : safe.toString();
+    }
+
+    /**
+     * Escapes the same characters in one line of JSON, which then still means the same. JSON itself demands that only
+     * for the first 32 characters.
+     */
+    static String printableJson(String json) {
+        StringBuilder safe = new StringBuilder(json.length());
+        for (int i = 0; i < json.length(); i++) {
+            char c = json.charAt(i);
+            if (isControl(c)) {
+                safe.append(String.format("\\u%04X", (int) c));
+            } else {
+                safe.append(c);
+            }
+        }
+        return safe.toString();
+    }
+
+    private static boolean isControl(char c) {
+        return Character.isISOControl(c) || isBidiControl(c);
     }
 
     /** Embeddings, overrides, isolates and marks of the Unicode Bidirectional Algorithm (UAX #9, section 2). */
@@ -105,6 +127,26 @@ public final class Text {
             atHead = !atHead;
         }
         return new String(all, 0, head) + "…" + new String(all, tail, all.length - tail);
+    }
+
+    /** Breaks a line into lines of at most this many cells, after a space where there is one. */
+    static List<String> wrapped(String line, int most) {
+        List<String> lines = new ArrayList<>();
+        int start = 0;
+        int cells = 0;
+        for (int at = 0; at < line.length(); at = line.offsetByCodePoints(at, 1)) {
+            int next = width(line.codePointAt(at));
+            while (cells + next > most && start < at) {
+                int afterSpace = line.lastIndexOf(' ', at - 1) + 1;
+                int end = afterSpace > start ? afterSpace : at;
+                lines.add(line.substring(start, end).stripTrailing());
+                start = end;
+                cells = width(line.substring(start, at));
+            }
+            cells += next;
+        }
+        lines.add(line.substring(start));
+        return lines;
     }
 
     /** How many cells of a terminal a text takes. */

@@ -50,7 +50,9 @@ class CompletionCommandTest {
 
     @Test
     void bashCompletesCommandsAndOptions() throws IOException, InterruptedException {
-        assertThat(offered("likewise", "co").lines()).containsExactlyInAnyOrder("count", "compare", "completion");
+        assertThat(offered("likewise", "co").lines())
+                .containsExactlyInAnyOrder("count", "comment", "comments", "compare", "completion");
+        assertThat(offered("likewise", "moderate", "--set", "v").lines()).containsExactly("visible");
         assertThat(offered("likewise", "explain", "--ur").lines()).containsExactly("--url");
         assertThat(offered("likewise", "retire", "--dr").lines()).containsExactly("--dry-run");
     }

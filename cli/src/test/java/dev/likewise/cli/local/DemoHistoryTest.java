@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.cli.client.NodeClient.TapAnswer;
 import dev.likewise.cli.local.DemoCommand.DemoHistory;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,11 @@ class DemoHistoryTest {
 
     private static TapAnswer answer(String version, boolean changed) {
         return new TapAnswer(
-                true, changed, false, new Counted(1, "1", false, false, Optional.empty()), version, "node");
+                true,
+                changed,
+                false,
+                new Counted(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0),
+                version,
+                "node");
     }
 }

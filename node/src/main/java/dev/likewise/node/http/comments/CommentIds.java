@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The ids of comments: UUIDs of version 7, in lower case. Their text sorts by time, so the store keeps the comments of
  * a post in the order of time. Source: RFC 9562, sections 5.7 and 6.2 (method 3).
  */
-final class CommentIds {
+public final class CommentIds {
     /** The length of an id in binary. */
     static final int BYTES = 16;
 
@@ -29,7 +29,7 @@ final class CommentIds {
      *
      * @throws ProblemException 400 if the text is no id
      */
-    static String check(String field, String text) {
+    public static String check(String field, String text) {
         String id = text.toLowerCase(Locale.ROOT);
         if (!FORM.matcher(id).matches()) {
             throw ProblemException.field(
@@ -41,7 +41,7 @@ final class CommentIds {
     }
 
     /** A new id. It has the fraction of the millisecond, so that the comments of a quick client keep their order. */
-    static String make(Instant now) {
+    public static String make(Instant now) {
         return of(
                 now.toEpochMilli(),
                 now.get(ChronoField.NANO_OF_SECOND) % NANOS_A_MILLI * 4_096L / NANOS_A_MILLI,

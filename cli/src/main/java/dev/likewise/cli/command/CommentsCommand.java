@@ -1,0 +1,88 @@
+package dev.likewise.cli.command;
+
+import dev.likewise.cli.client.Nearest;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
+import java.util.Iterator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code likewise comments}. */
+@Command(
+        name = "comments",
+        description = "Lists the comments of a post, or the replies to one, from the nearest node. A user also sees"
+                + " the own comments that are not visible to others.",
+        footer = {
+            "",
+            "-q prints only the ids, one per line. --all --json prints one object per page.",
+            "",
+            "Examples:",
+            "  likewise comments p1",
+            "  likewise comments p1 --sort old --all --user u1",
+            "  likewise comments p1 --replies 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11"
+        })
+public final class CommentsCommand extends ClientCommand {
+    private static final List<String> SORTS = List.of("top", "new", "old");
+
+    @Parameters(paramLabel = "POST", description = "The post.")
+    String post;
+
+    @Option(
+            names = "--sort",
+            paramLabel = "ORDER",
+            completionCandidates = Sorts.class,
+            description = "top (default): the first page is ranked. new or old: by time.")
+    String sort;
+
+    @Option(names = "--replies", paramLabel = "ID", description = "List the replies to this comment, oldest first.")
+    String parent;
+
+    @Mixin
+    CommentList list;
+
+    public CommentsCommand(Shell shell) {
+        super(shell);
+    }
+
+    /** For the Tab key. */
+    static final class Sorts implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return SORTS.iterator();
+        }
+    }
+
+    @Override
+    protected int run(Output output) {
+        checkId("post", post);
+        Who who = who();
+        Nearest nearest = nearest();
+        if (parent == null) {
+            String order = sort == null ? SORTS.get(0) : sort;
+            if (!SORTS.contains(order)) {
+                throw Failure.usage("--sort: '" + sort + "' (expected: top, new or old)");
+            }
+            list.print(
+                    output,
+                    place -> nearest.call(node -> node.comments(who, post).page(order, place)),
+                    false,
+                    post + " has no comments");
+        } else if (sort == null) {
+            String id = checkComment("--replies", parent);
+            list.print(
+                    output,
+                    place -> nearest.call(node -> node.comments(who, post).replies(id, place)),
+                    false,
+                    id + " has no replies");
+        } else {
+            throw Failure.usage("replies always come oldest first: leave out --sort");
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.likewise.cli.command;
+
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.CommentPage;
+import dev.likewise.cli.client.CommentPage.Place;
+import dev.likewise.cli.client.CommentPage.Shown;
+import dev.likewise.cli.client.Nearest;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.Comment.Status;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code likewise moderate}. */
+@Command(
+        name = "moderate",
+        description = "Lists the comments that wait for a moderator, oldest first, or sets the status of comments."
+                + " Asks an admin port. With --url it asks that port instead, and needs the scope moderate.",
+        footer = {
+            "",
+            "-q prints only the ids of the queue. --json prints one object per page, or per comment that is set.",
+            "",
+            "Examples:",
+            "  likewise moderate",
+            "  likewise moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set visible",
+            "  likewise moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set deleted --yes",
+            "  likewise moderate --all --url https://us.example.com --token-file moderator.jwt"
+        })
+public final class ModerateCommand extends ClientCommand {
+    private static final String ONE_NODE = "each node has the whole queue, and a verdict reaches all regions";
+    private static final List<String> STATUSES =
+            Arrays.stream(Status.values()).map(Status::label).toList();
+
+    @Parameters(paramLabel = "ID", description = "The comments whose status --set changes.")
+    List<String> ids = new ArrayList<>();
+
+    @Option(
+            names = "--set",
+            paramLabel = "STATUS",
+            completionCandidates = Statuses.class,
+            description = "One of ${COMPLETION-CANDIDATES}. deleted cannot be undone, so the command asks first.")
+    String status;
+
+    @Option(names = "--post", paramLabel = "POST", description = "The post of the comments; for --set with --url.")
+    String post;
+
+    @Mixin
+    CommentList list;
+
+    @Mixin
+    Confirmation confirmation;
+
+    public ModerateCommand(Shell shell) {
+        super(shell);
+    }
+
+    /** For the help and the Tab key. */
+    static final class Statuses implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return STATUSES.iterator();
+        }
+    }
+
+    @Override
+    protected int run(Output output) {
+        if (!urls.isEmpty() && !admins.isEmpty()) {
+            throw Failure.usage("give either --admin or --url");
+        }
+        if (post != null && (status == null || urls.isEmpty())) {
+            throw Failure.usage("--post belongs to --set with --url: leave it out");
+        }
+        if (status != null) {
+            judge(output);
+        } else if (ids.isEmpty()) {
+            list.print(output, queue(), true, "no comment waits for a moderator");
+        } else {
+            throw Failure.usage("say with --set what becomes of the comment: " + String.join(", ", STATUSES));
+        }
+        return ExitCode.OK;
+    }
+
+    private Function<Place, Answer<CommentPage>> queue() {
+        if (urls.isEmpty()) {
+            return adminClient(ONE_NODE)::queue;
+        }
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        return place -> nearest.call(node -> node.queue(who, place));
+    }
+
+    private void judge(Output output) {
+        if (!STATUSES.contains(status)) {
+            throw Failure.usage("--set: '" + status + "' (expected: one of " + String.join(", ", STATUSES) + ")");
+        }
+        if (ids.isEmpty()) {
+            throw Failure.usage("ID is missing: name the comments that become " + status);
+        }
+        List<String> comments =
+                ids.stream().map(id -> checkComment("ID", id)).distinct().toList();
+        Function<String, Answer<Shown>> verdict = verdict();
+        String what = Text.count(comments.size(), "comment");
+        if (confirmation.isDryRun()) {
+            output.result(Map.of("dry_run", true, "ids", comments), "would set " + what + " to " + status);
+            return;
+        }
+        if (status.equals(Status.DELETED.label())) {
+            confirmation.require(
+                    shell, "This deletes " + what + " in all regions, for ever.", "delete", "nothing is deleted");
+        }
+        for (String id : comments) {
+            Answer<Shown> answer = verdict.apply(id);
+            output.result(
+                    answer.bodyWithNode(),
+                    Text.printable(id + " is now " + answer.value().status() + " (" + answer.label() + ")"));
+        }
+    }
+
+    private Function<String, Answer<Shown>> verdict() {
+        if (urls.isEmpty()) {
+            AdminClient admin = adminClient(ONE_NODE);
+            return id -> admin.judge(id, status);
+        }
+        if (post == null) {
+            throw Failure.usage("with --url, --set needs the post of the comments: give --post");
+        }
+        checkId("post", post);
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        return id -> nearest.call(node -> node.comments(who, post).judge(id, status));
+    }
+}

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "chaos",
         description = {
-            "Starts node processes in several regions, injects faults while clients tap, read, watch and follow, and"
+            "Starts node processes in several regions, injects faults while clients tap, comment, read and watch, and"
                     + " then judges what the clients saw. Writes the history to history.jsonl, and the verdict with a"
                     + " timeline to report.html. Exit code 0 if every promise was kept, else 1."
         },
@@ -90,7 +90,7 @@ public final class ChaosCommand implements Callable<Integer> {
                     + " the regions have up to two minutes to converge.")
     private int seconds = 60;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Taps a second in all (default: 100).")
+    @Option(names = "--rate", paramLabel = "N", description = "Taps and comments a second in all (default: 100).")
     private int rate = 100;
 
     @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "Regions (default: us,eu,ap).")

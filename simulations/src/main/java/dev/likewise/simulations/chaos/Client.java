@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** One user's app. It taps and reads, and records each call in the history. Not thread-safe. */
@@ -38,17 +39,26 @@ final class Client {
      * @param key the idempotency key, or empty for none
      */
     Outcome tap(Site site, String post, boolean like, String key) throws InterruptedException {
+        return tap(site, post, like, key, "");
+    }
+
+    /** @param reaction of a like, or empty for none */
+    Outcome tap(Site site, String post, boolean like, String key, String reaction) throws InterruptedException {
         HttpRequest.Builder request = request(site, "/v1/posts/" + Http.encode(post) + "/likes");
         if (!key.isEmpty()) {
             request.header("Idempotency-Key", key);
         }
+        if (reaction.isEmpty()) {
+            request.method(like ? "POST" : "DELETE", BodyPublishers.noBody());
+        } else {
+            Http.withJson(request, "POST", Map.of("reaction", reaction));
+        }
         stage.tapped().add(new Pair(post, user));
         long begin = stage.recorder().now();
-        Optional<HttpResponse<String>> answer =
-                stage.http().send((like ? request.POST(BodyPublishers.noBody()) : request.DELETE()).build());
+        Optional<HttpResponse<String>> answer = stage.http().send(request.build());
         long end = stage.recorder().now();
         int status = answer.map(HttpResponse::statusCode).orElse(0);
-        Outcome outcome = outcome(status);
+        Outcome outcome = Outcome.of(status);
         boolean changed = false;
         long count = -1;
         String version = "";
@@ -77,17 +87,9 @@ final class Client {
                         changed,
                         count,
                         version,
-                        durability));
+                        durability,
+                        reaction));
         return outcome;
-    }
-
-    /** A 4xx has no effect. A 5xx says as little about the tap as no answer. */
-    private static Outcome outcome(int status) {
-        return switch (status / 100) {
-            case 2 -> Outcome.OK;
-            case 4 -> Outcome.FAIL;
-            default -> Outcome.UNKNOWN;
-        };
     }
 
     /** Reads a count, and records it if the node answers. */

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -34,6 +35,12 @@ public final class Http {
         return HttpRequest.newBuilder(URI.create(url)).timeout(PATIENCE);
     }
 
+    /** Gives a request its method, and an object as its body. */
+    static HttpRequest.Builder withJson(HttpRequest.Builder request, String method, Map<String, String> body) {
+        return request.header("Content-Type", "application/json")
+                .method(method, BodyPublishers.ofString(JSON.valueToTree(body).toString()));
+    }
+
     /** Encodes a part of a path or query. */
     public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
@@ -48,11 +55,14 @@ public final class Http {
         }
     }
 
+    /** The answer to a GET, which may take long; empty if there was none. */
+    Optional<HttpResponse<String>> fetch(String url) throws InterruptedException {
+        return send(request(url).timeout(SLOW).GET().build());
+    }
+
     /** The JSON at a URL; empty unless the status is 200. */
     public Optional<JsonNode> get(String url) throws InterruptedException {
-        return send(request(url).timeout(SLOW).GET().build())
-                .filter(response -> response.statusCode() == 200)
-                .map(response -> json(response.body()));
+        return fetch(url).filter(response -> response.statusCode() == 200).map(response -> json(response.body()));
     }
 
     /**

@@ -8,10 +8,13 @@ import dev.likewise.simulations.chaos.check.Verdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -61,6 +64,8 @@ final class ReportPage {
                 + "<p><code>" + Svg.escape(command) + "</code><br>" + Svg.escape(began) + ", " + summary() + "</p>\n"
                 + table()
                 + section("Taps at each node", nodes())
+                + section("Calls for comments", writes())
+                + section("Comments and reactions at rest", atRest())
                 + section("Faults", faults())
                 + section("Taps a second: acknowledged, and (red) refused or without an answer", rates())
                 + section("How long an acknowledged tap took: median and 99th percentile (logarithmic)", latencies())
@@ -89,7 +94,7 @@ final class ReportPage {
     }
 
     private static String section(String title, Object chart) {
-        return "<h2>" + Svg.escape(title) + "</h2>\n" + chart + "\n";
+        return chart.toString().isEmpty() ? "" : "<h2>" + Svg.escape(title) + "</h2>\n" + chart + "\n";
     }
 
     private String table() {
@@ -135,6 +140,50 @@ final class ReportPage {
             rows.append("</tr>\n");
         }
         return rows.append("</table>").toString();
+    }
+
+    /** Empty if nobody commented. */
+    private String writes() {
+        List<Entry.Write> writes = history.all(Entry.Write.class);
+        StringBuilder rows = new StringBuilder("<table><tr><th>call<th>acknowledged<th>refused<th>unknown</tr>\n");
+        for (Entry.Act act : Entry.Act.values()) {
+            rows.append("<tr><td>").append(act.name().toLowerCase(Locale.ROOT));
+            for (Outcome outcome : List.of(Outcome.OK, Outcome.FAIL, Outcome.UNKNOWN)) {
+                long count = writes.stream()
+                        .filter(write -> write.act() == act && write.outcome() == outcome)
+                        .count();
+                rows.append(String.format(Locale.ROOT, "<td class=\"number\">%,d", count));
+            }
+            rows.append("</tr>\n");
+        }
+        return writes.isEmpty() ? "" : rows.append("</table>").toString();
+    }
+
+    /** A row for each count of comments, each status and each reaction, and a column for each node. Empty without any. */
+    private String atRest() {
+        Map<String, Map<String, Long>> counts = new TreeMap<>();
+        Function<String, Map<String, Long>> row = name -> counts.computeIfAbsent(name, unused -> new HashMap<>());
+        for (Entry.Listed list : history.all(Entry.Listed.class)) {
+            String name = list.post() + (list.parent().isEmpty() ? ": counted comments" : ": counted replies");
+            row.apply(name).merge(list.node(), list.count(), Long::sum);
+        }
+        for (Entry.Held held : history.all(Entry.Held.class)) {
+            row.apply("all comments: " + held.comment().status()).merge(held.node(), 1L, Long::sum);
+        }
+        for (Entry.Reactions rest : history.all(Entry.Reactions.class)) {
+            row.apply(rest.post() + ": count").put(rest.node(), rest.count());
+            rest.counts()
+                    .forEach((kind, n) -> row.apply(rest.post() + ": " + kind).put(rest.node(), n));
+        }
+        StringBuilder rows = new StringBuilder("<table><tr><th>what");
+        history.nodes().forEach(node -> rows.append("<th class=\"number\">").append(Svg.escape(node)));
+        counts.forEach((name, ofNodes) -> {
+            rows.append("</tr>\n<tr><td>").append(Svg.escape(name));
+            for (String node : history.nodes()) {
+                rows.append(String.format(Locale.ROOT, "<td class=\"number\">%,d", ofNodes.getOrDefault(node, 0L)));
+            }
+        });
+        return counts.isEmpty() ? "" : rows.append("</tr>\n</table>").toString();
     }
 
     private Svg faults() {

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -44,7 +46,7 @@ public final class Run {
      * The parameters of a run.
      *
      * @param command the command line that repeats the run
-     * @param perSecond taps a second, of all workloads together
+     * @param perSecond taps and writes of comments a second, of all workloads together
      */
     public record Plan(String command, List<Workload> workloads, long seconds, int perSecond, long seed) {
         public Plan {
@@ -56,6 +58,7 @@ public final class Run {
     private final Recorder recorder;
     private final Consumer<String> progress;
     private final Stage stage;
+    private final Commenters commenters;
     private final Stop faultsOver = new Stop();
     private final Stop watchersOver = new Stop();
     private final List<Follower> followers = new ArrayList<>();
@@ -66,6 +69,7 @@ public final class Run {
         this.recorder = recorder;
         this.progress = progress;
         this.stage = new Stage(recorder, cluster.sites(), http, new Stop(), ConcurrentHashMap.newKeySet());
+        this.commenters = new Commenters(stage);
     }
 
     /**
@@ -124,7 +128,7 @@ public final class Run {
         List<Callable<Void>> players = new ArrayList<>();
         double perSecond = (double) plan.perSecond() / plan.workloads().size();
         for (Workload workload : plan.workloads()) {
-            players.addAll(workload.players(stage, perSecond, random.split()));
+            players.addAll(workload.players(stage, commenters, perSecond, random.split()));
         }
         if (plan.workloads().contains(Workload.FEED)) {
             for (Site site : stage.sites()) {
@@ -190,7 +194,7 @@ public final class Run {
         return states.size() == 1;
     }
 
-    /** Records the counts, likers, registers and feeds at rest. */
+    /** Records the counts, likers, registers, feeds, reactions and comments at rest. */
     private void recordRest() throws InterruptedException {
         for (Follower follower : followers) {
             follower.drain();
@@ -203,7 +207,11 @@ public final class Run {
                         .map(said -> said.path("count").asLong())
                         .orElse(-1L);
                 recorder.add(new Entry.Rest(site.name(), post, count, likers(site, post)));
+                if (Workload.REACTIONS.posts().contains(post)) {
+                    reactions(site, post);
+                }
             }
+            commenters.recordRest(site);
         }
         for (Pair pair : stage.tapped()) {
             register(stage.sites().get(0), pair);
@@ -226,6 +234,31 @@ public final class Run {
             cursor = page.map(said -> said.path("next_cursor").asText("")).orElse("");
         } while (!cursor.isEmpty() && !cursor.equals("null"));
         return likers;
+    }
+
+    /** Records nothing if the node refuses a read. The checks notice the gap. */
+    private void reactions(Site site, String post) throws InterruptedException {
+        String url = site.url() + path(post) + "/likes?with=reactions";
+        Map<String, List<String>> mine = new TreeMap<>();
+        for (Pair pair : stage.tapped()) {
+            if (pair.post().equals(post)) {
+                Optional<JsonNode> own = stage.http().get(url + "&user=" + Http.encode(pair.user()));
+                if (own.isEmpty()) {
+                    return;
+                }
+                List<String> names = new ArrayList<>();
+                own.get().path("mine").forEach(name -> names.add(name.asText()));
+                mine.put(pair.user(), names);
+            }
+        }
+        stage.http().get(url).ifPresent(said -> {
+            Map<String, Long> counts = new TreeMap<>();
+            said.path("reactions")
+                    .properties()
+                    .forEach(kind -> counts.put(kind.getKey(), kind.getValue().asLong()));
+            recorder.add(
+                    new Entry.Reactions(site.name(), post, said.path("count").asLong(), counts, mine));
+        });
     }
 
     private void register(Site site, Pair pair) throws InterruptedException {

@@ -15,7 +15,9 @@ public enum Workload {
     TOGGLES("few users like and unlike few posts, each from two regions at once, with retries that fail over"),
     SESSIONS("users tap at one node and read at another at once: with a session anywhere, without in one region"),
     LIVE("watchers at every node, by server-sent events, on posts that are tapped"),
-    FEED("followers of every node's change feed, which go on from their cursor, while posts are tapped");
+    FEED("followers of every node's change feed, which go on from their cursor, while posts are tapped"),
+    REACTIONS("as toggles, but each like names one of three reactions"),
+    COMMENTS("users add, answer, edit, judge and delete recent comments in all regions, with retries that fail over");
 
     /** The number of tapping threads in each workload. */
     private static final int TAPPERS = 4;
@@ -25,6 +27,9 @@ public enum Workload {
     private static final int TOGGLING_USERS = 25;
     private static final int TOGGLING_READS_PERCENT = 20;
     private static final int TAPS_PER_SESSION = 40;
+
+    /** The first names of the setting {@code reactions}. */
+    private static final List<String> KINDS = List.of("👍", "❤️", "😂");
 
     private final String about;
 
@@ -44,6 +49,8 @@ public enum Workload {
             case SESSIONS -> List.of("session-0", "session-1", "session-2");
             case LIVE -> List.of("live");
             case FEED -> List.of("feed");
+            case REACTIONS -> List.of("reacted");
+            case COMMENTS -> List.of();
         };
     }
 
@@ -52,7 +59,7 @@ public enum Workload {
      *
      * @param perSecond taps a second of this workload, if the nodes answer in time
      */
-    List<Callable<Void>> players(Stage stage, double perSecond, SplittableRandom random) {
+    List<Callable<Void>> players(Stage stage, Commenters commenters, double perSecond, SplittableRandom random) {
         long pauseMillis = Math.max(1, Math.round(1000.0 * TAPPERS / perSecond));
         List<Callable<Void>> players = new ArrayList<>();
         for (int i = 0; i < TAPPERS; i++) {
@@ -62,7 +69,8 @@ public enum Workload {
             players.add(() -> {
                 switch (this) {
                     case HOT, LIVE, FEED -> likeOnePost(stage, name, pauseMillis, own);
-                    case TOGGLES -> toggle(stage, name, pauseMillis, own);
+                    case TOGGLES, REACTIONS -> toggle(stage, name, pauseMillis, own);
+                    case COMMENTS -> commenters.play(pauseMillis, own);
                     case SESSIONS -> tapAndRead(stage, name, carries, pauseMillis, own);
                 }
                 return null;
@@ -97,11 +105,13 @@ public enum Workload {
         for (int tap = 0; !stage.stop().pause(pauseMillis); tap++) {
             Client client = new Client(stage, "both-" + random.nextInt(TOGGLING_USERS), false);
             String post = anyPost(random);
-            boolean like = random.nextBoolean();
+            // With reactions most taps are likes, so that many of them change a reaction.
+            boolean like = this == REACTIONS ? random.nextInt(5) > 0 : random.nextBoolean();
+            String reaction = this == REACTIONS && like ? KINDS.get(random.nextInt(KINDS.size())) : "";
             String key = name + "-" + tap;
             Site site = stage.any(random);
-            if (client.tap(site, post, like, key) == Outcome.UNKNOWN) {
-                client.tap(stage.next(site), post, like, key);
+            if (client.tap(site, post, like, key, reaction) == Outcome.UNKNOWN) {
+                client.tap(stage.next(site), post, like, key, reaction);
             }
             if (random.nextInt(100) < TOGGLING_READS_PERCENT) {
                 client.read(stage.any(random), post);

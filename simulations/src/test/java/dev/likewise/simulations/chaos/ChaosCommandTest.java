@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -45,12 +46,14 @@ class ChaosCommandTest {
         assertThat(code).as(printed.toString()).isZero();
         List<Entry> history = HistoryFile.read(out.resolve("history.jsonl"));
         assertThat(history).anyMatch(Entry.Fault.class::isInstance);
-        for (Workload workload : Workload.values()) {
+        for (Workload workload : EnumSet.complementOf(EnumSet.of(Workload.COMMENTS))) {
             assertThat(history)
                     .anyMatch(entry ->
                             entry instanceof Entry.Tap tap && workload.posts().contains(tap.post()));
         }
+        assertThat(history).anyMatch(entry -> entry instanceof Entry.Listed list && list.count() > 0);
         assertThat(printed.toString())
+                .contains("ok     each liker has one reaction", "ok     acknowledged comments survive")
                 .doesNotContain("BROKEN")
                 .contains("ok     acknowledged taps survive")
                 .containsPattern("[0-9]+\\.[0-9] s  (kill|pause|delay) \\S.*")
@@ -65,7 +68,7 @@ class ChaosCommandTest {
                 .isEqualTo(came < 3);
         assertThat(Files.readString(out.resolve("report.html")))
                 .contains("Every promise was kept")
-                .contains("<td>us<td")
+                .contains("<td>us<td", "<td>judge<td", "<td>reacted: count<td", ": counted comments<td")
                 .contains("<polyline class=\"a\"");
     }
 
@@ -101,7 +104,7 @@ class ChaosCommandTest {
         Files.writeString(history, """
                 {"entry":"run","command":"likewise chaos <x>","began":"","seed":1,"seconds":1,"nodes":["us"],"faults":["cut"]}
                 {"entry":"tap","node":"us","user":"u","post":"p","like":true,"session":false,"begin":1,"end":2,"outcome":"OK",\
-                "status":201,"changed":true,"count":1,"version":"v","durability":"node"}
+                "status":201,"changed":true,"count":1,"version":"v","durability":"node","reaction":""}
                 {"entry":"rest","node":"us","post":"p","count":0,"likers":[]}
                 {"entry":"register","node":"us","user":"u","post":"p","present":false,"version":""}
                 {"entry":"end","at":9}
@@ -147,7 +150,7 @@ class ChaosCommandTest {
                 "--nodes 4 | --nodes: 4 (expected: 1 to 3)",
                 "--faults split | --faults: split needs --nodes 2 or more",
                 "--rate 10001 | --rate: 10001 (expected: 1 to 10000)",
-                "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed)",
+                "--workload hot,cold | --workload: cold (expected: all, or one of hot,toggles,sessions,live,feed,reactions,comments)",
                 "--faults quake | --faults: quake (expected: all, or one of cut,",
                 "--workload , | --workload: names nothing (expected: all, or some of hot,",
                 "--faults all,none | --faults: all (expected: all, or one of cut,",

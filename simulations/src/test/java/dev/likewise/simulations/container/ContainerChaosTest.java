@@ -16,7 +16,9 @@ import dev.likewise.simulations.chaos.check.Observed;
 import dev.likewise.simulations.chaos.check.Recorder;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,13 +39,17 @@ class ContainerChaosTest {
     private static final int PER_SECOND = 50;
     private static final long SEED = Long.getLong("seed", 1);
 
+    /** Reactions and comments may begin only when all nodes are upgraded. */
+    private static final Set<Workload> WORKLOADS =
+            PREVIOUS.isEmpty() ? EnumSet.allOf(Workload.class) : EnumSet.range(Workload.HOT, Workload.FEED);
+
     @Test
     void noPromiseIsBroken(@TempDir Path directory, @TempDir Path secrets) throws Exception {
         Path file = directory.resolve("history.jsonl");
         ReentrantLock soundLinks = new ReentrantLock();
         try (ContainerCluster cluster = ContainerCluster.start(PREVIOUS.isEmpty() ? IMAGE : PREVIOUS, secrets);
                 Recorder recorder = new Recorder(file, Clock.systemUTC().instant())) {
-            Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED);
+            Plan plan = new Plan("", List.copyOf(WORKLOADS), SECONDS, PER_SECOND, SEED);
             List<Fault> faults = List.of(
                     new Fault("isolate", Target.LINKS, random -> Fault.isolate(cluster, random)),
                     new Fault("kill", Target.NODES, random -> Fault.kill(cluster, random)),
@@ -55,7 +61,7 @@ class ContainerChaosTest {
 
         Observed history = new Observed(HistoryFile.read(file));
         assertThat(HistoryFile.read(file)).anyMatch(Entry.Fault.class::isInstance);
-        assertThat(Check.ALL)
+        assertThat(PREVIOUS.isEmpty() ? EnumSet.allOf(Check.class) : EnumSet.range(Check.RUN, Check.FEED))
                 .extracting(check -> check.judge(history))
                 .allSatisfy(verdict ->
                         assertThat(verdict.broken()).as(verdict.law()).isEmpty())

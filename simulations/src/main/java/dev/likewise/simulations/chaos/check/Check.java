@@ -24,8 +24,9 @@ public enum Check {
             history.all(Entry.Fault.class).forEach(fault -> verdict.require(true, "%s", fault.name()));
             history.all(Entry.Trouble.class)
                     .forEach(trouble -> verdict.require(false, "at %.1f s: %s", trouble.at() / 1e6, trouble.what()));
-            verdict.require(!history.taps().isEmpty(), "nobody tapped, so nothing was shown");
-            if (history.nodes().stream().anyMatch(history::hasSiblings)) {
+            boolean tapped = !history.taps().isEmpty();
+            verdict.require(tapped || !history.all(Entry.Write.class).isEmpty(), "nobody tapped, so nothing was shown");
+            if (tapped && history.nodes().stream().anyMatch(history::hasSiblings)) {
                 verdict.require(
                         history.all(Entry.Tap.class).stream().anyMatch(Entry.Tap::onTwoDisks),
                         "no tap was answered with the durability \"region\"");
@@ -487,6 +488,101 @@ public enum Check {
                         sum,
                         stored.present() ? "likes" : "does not like");
             }
+        }
+    },
+
+    /** At rest each liker has the one reaction of the winning tap, and each reaction counts exactly its users. */
+    REACTIONS("each liker has one reaction, and all reactions add up to the count") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            Map<String, List<Entry.Register>> registers = history.by(Entry.Register.class, Entry.Register::post);
+            Map<String, List<Entry.Reactions>> seen = history.by(Entry.Reactions.class, Entry.Reactions::post);
+            history.all(Entry.Tap.class).stream()
+                    .filter(tap -> !tap.reaction().isEmpty())
+                    .map(Entry.Tap::post)
+                    .distinct()
+                    .forEach(post -> {
+                        List<Entry.Reactions> ofNodes = seen.getOrDefault(post, List.of());
+                        verdict.require(
+                                ofNodes.size() == history.nodes().size(),
+                                "%s: its reactions were not looked at in every node",
+                                post);
+                        for (Entry.Reactions rest : ofNodes) {
+                            checkCounts(verdict, rest, ofNodes.get(0));
+                            registers
+                                    .getOrDefault(post, List.of())
+                                    .forEach(stored -> checkUser(history, verdict, rest, stored));
+                        }
+                    });
+        }
+
+        private static void checkCounts(Verdict.Builder verdict, Entry.Reactions rest, Entry.Reactions first) {
+            String where = rest.post() + " in " + rest.node();
+            long sum =
+                    rest.counts().values().stream().mapToLong(Long::longValue).sum();
+            verdict.require(
+                    sum == rest.count(),
+                    "%s: the reactions add up to %d, but the count is %d",
+                    where,
+                    sum,
+                    rest.count());
+            Map<String, Long> users = rest.mine().values().stream()
+                    .flatMap(List::stream)
+                    .collect(Collectors.groupingBy(reaction -> reaction, Collectors.counting()));
+            verdict.require(
+                    users.equals(rest.counts()), "%s: counts %s, but users have %s", where, rest.counts(), users);
+            verdict.require(
+                    rest.mine().equals(first.mine()), "%s: users have other reactions than in %s", where, first.node());
+        }
+
+        private static void checkUser(
+                Observed history, Verdict.Builder verdict, Entry.Reactions rest, Entry.Register stored) {
+            Pair pair = new Pair(stored.post(), stored.user());
+            List<String> mine = rest.mine().getOrDefault(stored.user(), List.of());
+            List<Entry.Tap> taps = history.taps().getOrDefault(pair, List.of());
+            // If no answer named the register's version, WINNERS judges whether a tap could win unseen.
+            boolean answered = taps.stream().anyMatch(tap -> tap.version().equals(stored.version()));
+            boolean asked = taps.stream()
+                    .filter(tap -> !answered || tap.version().equals(stored.version()))
+                    .anyMatch(tap -> mine.equals(List.of(tap.reaction())));
+            verdict.require(
+                    stored.present() ? asked : mine.isEmpty(),
+                    "%s in %s: has the reactions %s, which the winning tap did not ask for",
+                    pair,
+                    rest.node(),
+                    mine);
+        }
+    },
+
+    /** At rest each node shows each comment to its author, and each list to everybody, as all other nodes do. */
+    COMMENT_AGREEMENT("at rest all regions have the same comments, texts and states") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            new CommentChecks(history, verdict).agreement();
+        }
+    },
+
+    /** At rest a post counts and lists exactly its visible top comments, and each of these its visible replies. */
+    COMMENT_COUNTS("each count of comments or replies is the number of visible ones") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            new CommentChecks(history, verdict).counts();
+        }
+    },
+
+    /** A comment is gone only if somebody deleted it. Its text and its status come from calls that may have won. */
+    COMMENT_WINNERS("acknowledged comments survive, with their last edit and verdict") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            new CommentChecks(history, verdict).survival();
+        }
+    },
+
+    /** No edit, verdict or retry undoes an acknowledged deletion, and no deleted comment shows its text. */
+    DELETIONS("no deleted comment comes back") {
+        @Override
+        void check(Observed history, Verdict.Builder verdict) {
+            new CommentChecks(history, verdict).deletions();
         }
     };
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One line of a history. All times are microseconds since the run began. All clients share one monotonic clock, so any
@@ -24,6 +25,10 @@ import java.util.List;
     @JsonSubTypes.Type(value = Entry.Loss.class, name = "loss"),
     @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
     @JsonSubTypes.Type(value = Entry.Register.class, name = "register"),
+    @JsonSubTypes.Type(value = Entry.Reactions.class, name = "reactions"),
+    @JsonSubTypes.Type(value = Entry.Write.class, name = "write"),
+    @JsonSubTypes.Type(value = Entry.Held.class, name = "held"),
+    @JsonSubTypes.Type(value = Entry.Listed.class, name = "listed"),
     @JsonSubTypes.Type(value = Entry.Trouble.class, name = "trouble"),
     @JsonSubTypes.Type(value = Entry.End.class, name = "end"),
 })
@@ -48,6 +53,7 @@ public sealed interface Entry {
      * @param count −1 if the answer has none, or repeats an earlier answer
      * @param version empty if the answer has none; versions sort as their texts do
      * @param durability {@code region} or {@code node}, as the answer says; empty without an answer
+     * @param reaction empty if the tap names none
      */
     record Tap(
             String node,
@@ -62,7 +68,8 @@ public sealed interface Entry {
             boolean changed,
             long count,
             String version,
-            String durability)
+            String durability,
+            String reaction)
             implements Entry {
         /** Whether the answer says that a second node of the region has the tap. */
         public boolean onTwoDisks() {
@@ -151,20 +158,107 @@ public sealed interface Entry {
      */
     record Register(String node, String user, String post, boolean present, String version) implements Entry {}
 
+    /**
+     * A node's reactions to a post at rest.
+     *
+     * @param count the post's count in the same answer
+     * @param counts the number of users for each reaction
+     * @param mine for each user who has tapped the post, the reactions that the node shows as the user's own
+     */
+    record Reactions(String node, String post, long count, Map<String, Long> counts, Map<String, List<String>> mine)
+            implements Entry {}
+
+    /**
+     * One call that adds or changes a comment. A retry is a further call.
+     *
+     * @param parent the top comment of the thread; empty for a top comment
+     * @param value the text, or the status of a verdict; empty for a deletion
+     * @param status the HTTP status; 0 without an answer
+     */
+    record Write(
+            String node,
+            String post,
+            String id,
+            String parent,
+            Act act,
+            String value,
+            long begin,
+            long end,
+            Outcome outcome,
+            int status)
+            implements Entry {}
+
+    /** A comment at rest, as a node shows it to its author, or to the author of its hidden parent. */
+    record Held(String node, Comment comment) implements Entry {}
+
+    /**
+     * All pages of a list at rest, oldest first, as a node shows them to everybody.
+     *
+     * @param parent the comment whose replies these are; empty for the post's top comments
+     * @param count the post's count of comments, or the parent's count of replies
+     */
+    record Listed(String node, String post, String parent, long count, List<Comment> comments) implements Entry {}
+
     /** A failure of the run itself, such as a fault that did not end or regions that did not come to rest. */
     record Trouble(String what, long at) implements Entry {}
 
     /** The last line. It shows that the state at rest is recorded completely. */
     record End(long at) implements Entry {}
 
-    /** What a client knows about a tap when its call is over. */
+    /**
+     * A comment in an answer.
+     *
+     * @param status as in the API, or {@link #ABSENT}
+     * @param text empty if the answer has none
+     */
+    record Comment(String id, String status, String text) {
+        /** The node answered with 404. */
+        public static final String ABSENT = "absent";
+
+        static final String VISIBLE = "visible";
+        static final String DELETED = "deleted";
+
+        /** Whether the comment is deleted or was never there. A client cannot always tell which. */
+        boolean isGone() {
+            return status.equals(ABSENT) || status.equals(DELETED);
+        }
+
+        @Override
+        public String toString() {
+            return id + " (" + status + ", '" + text.replace('\n', ' ') + "')";
+        }
+    }
+
+    /** What a {@link Write} does to its comment. */
+    enum Act {
+        ADD,
+        EDIT,
+        /** A moderator sets the status. */
+        JUDGE,
+        DELETE
+    }
+
+    /** What a client knows about a tap or a write when its call is over. */
     enum Outcome {
         /** The node acknowledged the tap as durable. */
         OK,
         /** The node refused the tap, which has no effect. */
         FAIL,
         /** No answer, or a server error. The tap may take effect, now or later. */
-        UNKNOWN
+        UNKNOWN;
+
+        /**
+         * A 4xx has no effect. A 5xx says as little as no answer.
+         *
+         * @param status of HTTP; 0 without an answer
+         */
+        public static Outcome of(int status) {
+            return switch (status / 100) {
+                case 2 -> OK;
+                case 4 -> FAIL;
+                default -> UNKNOWN;
+            };
+        }
     }
 
     /** How wrong a fault sets clocks, the worst last. Some promises hold only with right clocks. */

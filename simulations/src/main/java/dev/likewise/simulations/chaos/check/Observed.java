@@ -135,6 +135,23 @@ public final class Observed {
         return tap.outcome() == Outcome.OK && !isAtRisk(tap);
     }
 
+    /**
+     * Whether a write of a comment must survive. Its answer names neither the node that took it nor a second disk. So
+     * it is at risk if any node of the region lost its disk then.
+     */
+    boolean isPromised(Entry.Write write) {
+        return write.outcome() == Outcome.OK
+                && losses.stream()
+                        .noneMatch(loss -> regionOf(write.node()).contains(loss.node())
+                                && write.end() >= loss.safeBefore()
+                                && write.begin() <= loss.at());
+    }
+
+    /** As for a tap, for a write that was answered. */
+    boolean mayBeTakenTwice(Entry.Write write) {
+        return hasSiblings(write.node()) && write.end() - write.begin() >= FORWARD_TIMEOUT_MICROS_LEAST;
+    }
+
     /** The taps of each pair that no client tried to unlike. */
     List<List<Entry.Tap>> onlyLiked(String post) {
         List<List<Entry.Tap>> found = new ArrayList<>();

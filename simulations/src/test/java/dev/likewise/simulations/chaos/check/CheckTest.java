@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.simulations.chaos.check.Entry.Clocks;
 import dev.likewise.simulations.chaos.check.Entry.Outcome;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,8 @@ class CheckTest {
                 outcome == Outcome.OK,
                 outcome == Outcome.OK ? count : -1,
                 version,
-                outcome == Outcome.OK ? "node" : "");
+                outcome == Outcome.OK ? "node" : "",
+                "");
     }
 
     private static Entry.Tap unknown(String user, boolean like, long second) {
@@ -138,10 +140,10 @@ class CheckTest {
     void aSoundHistoryIsGoodAndEachCheckHasLookedAtSomething() {
         Observed observed = new Observed(sound());
 
-        assertThat(Check.ALL)
-                .extracting(check -> check.judge(observed))
-                .allMatch(Verdict::isGood)
-                .allMatch(verdict -> verdict.looked() > 0);
+        assertThat(Check.ALL).extracting(check -> check.judge(observed)).allMatch(Verdict::isGood);
+        // CommentChecksTest has a history for the others.
+        assertThat(EnumSet.range(Check.RUN, Check.FEED))
+                .allMatch(check -> check.judge(observed).looked() > 0);
     }
 
     @Test

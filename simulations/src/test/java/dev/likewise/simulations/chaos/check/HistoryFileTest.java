@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,8 @@ class HistoryFileTest {
         Path file = directory.resolve("history.jsonl");
         List<Entry> entries = List.of(
                 new Entry.Run("likewise chaos", "2026-11-30T00:00:00Z", 7, 60, List.of("us", "eu"), List.of("cut")),
-                new Entry.Tap("us", "u\n\"1", "p", true, false, 1, 2, Outcome.UNKNOWN, 0, false, -1, "", ""),
-                new Entry.Tap("us/us-2", "u", "p", true, false, 1, 2, Outcome.OK, 201, true, 1, "v", "region"),
+                new Entry.Tap("us", "u\n\"1", "p", true, false, 1, 2, Outcome.UNKNOWN, 0, false, -1, "", "", ""),
+                new Entry.Tap("us/us-2", "u", "p", true, false, 1, 2, Outcome.OK, 201, true, 1, "v", "region", "❤️"),
                 new Entry.Read("us", "", "p", false, 3, 4, 1, false, -9),
                 new Entry.Push("us-1", "us", "p", 5, 1),
                 new Entry.Watch("us-1", "us", "p", 0, 6, true),
@@ -39,6 +40,10 @@ class HistoryFileTest {
                 new Entry.Loss("us", 3, 4),
                 new Entry.Rest("us", "p", 1, List.of("u")),
                 new Entry.Register("us", "u", "p", true, "v"),
+                new Entry.Reactions("us", "p", 1, Map.of("❤️", 1L), Map.of("u", List.of("❤️"))),
+                new Entry.Write("us", "p", "c", "", Entry.Act.EDIT, "a\ntext", 1, 2, Outcome.OK, 200),
+                new Entry.Held("us", new Entry.Comment("c", "pending", "a\ntext")),
+                new Entry.Listed("us", "p", "", 0, List.of(new Entry.Comment("d", "deleted", ""))),
                 new Entry.Trouble("what", 9),
                 new Entry.End(10));
         try (Recorder recorder = new Recorder(file, Instant.EPOCH)) {

@@ -26,7 +26,7 @@ class SiblingsCheckTest {
     private static Entry tap(boolean like, long second, long took, String version, String durability) {
         long begin = second * SECOND;
         return new Entry.Tap(
-                ONE, "u", "p", like, false, begin, begin + took, Outcome.OK, 200, true, -1, version, durability);
+                ONE, "u", "p", like, false, begin, begin + took, Outcome.OK, 200, true, -1, version, durability, "");
     }
 
     private static Entry like(String home, String durability) {
@@ -153,7 +153,8 @@ class SiblingsCheckTest {
     }
 
     private static Entry firstLikeThatChangedNothing(long took) {
-        return new Entry.Tap(ONE, "u", "p", true, true, 0, took, Outcome.OK, 200, false, 1, version(5, ONE), "node");
+        return new Entry.Tap(
+                ONE, "u", "p", true, true, 0, took, Outcome.OK, 200, false, 1, version(5, ONE), "node", "");
     }
 
     @Test

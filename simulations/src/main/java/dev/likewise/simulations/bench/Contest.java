@@ -18,7 +18,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * One workload's contenders. They take turns in each round, so that a machine's changing speed hits all alike. At the
@@ -29,6 +32,8 @@ final class Contest {
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** After so many looks, the next turn begins although the server still works. */
     private static final int REST_LOOKS_MAX = 15;
+    /** Longer than the pause between two refreshes of the rankings. */
+    private static final Duration LONG_REST = Duration.ofMillis(1_500);
     /** The unit of CPU times in /proc. */
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -88,6 +93,27 @@ final class Contest {
             if (!check.getValue().hasCounted(check.getKey())) {
                 result.miscounted(check.getValue().name());
             }
+        }
+    }
+
+    /**
+     * Waits until a server has ended work that comes in bursts, one each second. A single look could fall between two.
+     *
+     * @return false if the server still works after a minute
+     */
+    static boolean awaitLongRest(Server server) {
+        try {
+            AtomicLong before = new AtomicLong(sum(cpuNanos(server.pids())));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(LONG_REST)
+                    .until(() -> {
+                        long now = sum(cpuNanos(server.pids()));
+                        return now - before.getAndSet(now) <= server.pids().size() * LONG_REST.toNanos() / 10;
+                    });
+            return true;
+        } catch (ConditionTimeoutException busy) {
+            return false;
         }
     }
 

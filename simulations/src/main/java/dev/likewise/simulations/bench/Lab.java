@@ -112,6 +112,17 @@ final class Lab implements AutoCloseable {
         return servers.get(name);
     }
 
+    /** Sends so many likes or comments, in whole requests. Throws unless the server takes all. */
+    void fill(Load load, int operations) throws IOException {
+        long errors = generator
+                .start(load, Math.max(1, operations / load.protocol().operations()))
+                .await()
+                .errors();
+        if (errors > 0) {
+            throw new IOException("the nodes refused " + errors + " of the likes or comments that the workload needs");
+        }
+    }
+
     /**
      * Runs a load without measuring it. A new JVM gets all of {@code --warm-up}, and a third of it for each further
      * protocol. A peer gets a sixth, in which the generator's own code warms up. All other loads get a thirtieth.

@@ -1,6 +1,7 @@
 package dev.likewise.simulations.bench;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CommentClient;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Who;
 import dev.likewise.node.api.NodeView.PeerStatus;
@@ -43,6 +44,7 @@ final class Nodes implements Server {
     private final String name;
     private final String about;
     private final int regions;
+    private final boolean takesComments;
     private final List<Node> all = new ArrayList<>();
     private final List<Node> measured;
     private final List<InetSocketAddress> redis = new ArrayList<>();
@@ -64,6 +66,7 @@ final class Nodes implements Server {
         // An older checkout would refuse the setting. This page is generated from the settings of its checkout.
         boolean speaksRedis =
                 Files.readString(checkout.resolve("docs/configuration.md")).contains("| `redis` |");
+        takesComments = Files.exists(checkout.resolve("docs/comments.md"));
         Path logs = lab.directory(name);
         for (int i = 0; i < shape.siblings() + shape.otherRegions(); i++) {
             boolean first = i < shape.siblings();
@@ -137,6 +140,16 @@ final class Nodes implements Server {
         return protocol.wire() == Wire.RESP ? redis : http(measured);
     }
 
+    /** False for a checkout from before comments. */
+    boolean takesComments() {
+        return takesComments;
+    }
+
+    /** The comments of a post at the first node. */
+    CommentClient comments(String post) {
+        return all.get(0).client().comments(Who.ANONYMOUS, post);
+    }
+
     /** As {@link #load}, but for the other regions. Each of them gets at least one connection. */
     Load remoteLoad(Protocol protocol, Traffic traffic, int connections) {
         List<InetSocketAddress> others = http(all.subList(measured.size(), all.size()));
@@ -202,7 +215,7 @@ final class Nodes implements Server {
     /** Whether all nodes have the counts of this traffic now. */
     boolean shows(Traffic traffic) {
         List<String> posts = traffic.posts();
-        return posts.isEmpty() || all.stream().allMatch(node -> traffic.explains(0, counts(node, posts)));
+        return posts.isEmpty() || all.stream().allMatch(node -> traffic.explains(0, counts(node, traffic, posts)));
     }
 
     /**
@@ -217,7 +230,7 @@ final class Nodes implements Server {
             int from = next;
             List<String> some = posts.subList(from, Math.min(posts.size(), from + LOOKUP_POSTS));
             polling().until(() -> {
-                boolean right = all.stream().allMatch(node -> traffic.explains(from, counts(node, some)));
+                boolean right = all.stream().allMatch(node -> traffic.explains(from, counts(node, traffic, some)));
                 if (!right) {
                     lastWrong.set(System.nanoTime());
                 }
@@ -227,9 +240,15 @@ final class Nodes implements Server {
         return lastWrong.get();
     }
 
-    private static List<Long> counts(Node node, List<String> posts) {
-        var counts = node.client().counts(Who.ANONYMOUS, posts).value();
-        return posts.stream().map(post -> counts.get(post).count()).toList();
+    private static List<Long> counts(Node node, Traffic traffic, List<String> posts) {
+        var counts = node.client()
+                .freshCounts(Who.ANONYMOUS, posts, traffic.isComments())
+                .value()
+                .posts();
+        return posts.stream()
+                .map(counts::get)
+                .map(one -> traffic.isComments() ? one.comments() : one.count())
+                .toList();
     }
 
     private static ConditionFactory polling() {

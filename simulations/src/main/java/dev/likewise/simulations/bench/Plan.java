@@ -57,6 +57,18 @@ final class Plan {
     @Option(names = "--likes", paramLabel = "N", description = "Likes in the store of feed (default: 10000000).")
     int likes = 10_000_000;
 
+    @Option(
+            names = "--comments",
+            paramLabel = "N",
+            description = "Comments of the large post in comment-pages (default: 500000).")
+    int comments = 500_000;
+
+    @Option(
+            names = "--commented-posts",
+            paramLabel = "N",
+            description = "Posts in comment-adds and comment-feed (default: 10000).")
+    int commentedPosts = 10_000;
+
     @Option(names = "--heal-taps", paramLabel = "N", description = "Likes on each side of the cut (default: 1000000).")
     int healTaps = 1_000_000;
 
@@ -89,6 +101,8 @@ final class Plan {
         requireWithin("--nodes", nodes, 1, 3);
         requireWithin("--other-regions", otherRegions, 1, 8);
         requireWithin("--posts", posts, 1_000, Traffic.POSTS_MAX);
+        requireWithin("--comments", comments, CommentWorkloads.FEW, LIKES_MAX);
+        requireWithin("--commented-posts", commentedPosts, 100, Traffic.POSTS_MAX);
         requireBatches("--likes", likes);
         requireBatches("--heal-taps", healTaps);
         require(
@@ -164,6 +178,8 @@ final class Plan {
         all.put("other_regions", otherRegions);
         all.put("posts", posts);
         all.put("likes", likes);
+        all.put("comments", comments);
+        all.put("commented_posts", commentedPosts);
         all.put("heal_taps", healTaps);
         all.put("soak_seconds", soakSeconds);
         return all;

@@ -1,10 +1,12 @@
 package dev.likewise.simulations.bench;
 
 import io.netty.buffer.ByteBuf;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -27,14 +29,20 @@ record Protocol(String name, Wire wire, int operations, Template greeting, Templ
     private static final String KEY = "k{ key  }";
     private static final Pattern MARK = Pattern.compile("\\{ (post|user|key ) }");
     private static final String AS_USER = "X-User-Id: " + USER + "\r\n";
+    private static final String FEED =
+            "/v1/likes?posts=" + String.join(",", Collections.nCopies(Traffic.PAGE_POSTS, POST));
 
     static final Protocol NO_OP = read("no-op", "/v1/ping", "");
-    static final Protocol PAGE =
-            read("page", "/v1/likes?posts=" + String.join(",", Collections.nCopies(Traffic.PAGE_POSTS, POST)), AS_USER);
+    static final Protocol PAGE = read("page", FEED, AS_USER);
+    static final Protocol FULL_PAGE = read("full-page", FEED + "&with=reactions,comments", AS_USER);
     static final Protocol HTTP = taps(
             "http", Wire.HTTP, "", like -> http(like ? "POST" : "DELETE", "/v1/posts/" + POST + "/likes", AS_USER));
     /** For traffic without unlikes. */
-    static final Protocol BATCH = batch();
+    static final Protocol BATCH = batch("batch", "");
+    /** As {@link #BATCH}, but every second like is a heart. */
+    static final Protocol REACTIONS = batch("reactions", ",\"reaction\":\"\\u2764\\ufe0f\"");
+    /** A comment of 82 bytes. The node makes its id. */
+    static final Protocol COMMENT = comment();
 
     static final Protocol SOCKET = socket();
     static final Protocol SADD = taps("sadd", Wire.RESP, "", like -> resp(like ? "SADD" : "SREM", POST, USER));
@@ -97,6 +105,17 @@ record Protocol(String name, Wire wire, int operations, Template greeting, Templ
         return read("count", "/v1/posts/" + post + "/likes", "");
     }
 
+    /** One page of a post's comments, for a user. */
+    static Protocol comments(String post, String sort, int limit, Optional<String> cursor) {
+        String from = cursor.map(at -> "&cursor=" + URLEncoder.encode(at, StandardCharsets.UTF_8))
+                .orElse("");
+        // The ranked page runs other code, so it has a name of its own, and with that its own warm-up.
+        return read(
+                "comments-" + sort,
+                "/v1/posts/" + post + "/comments?sort=" + sort + "&limit=" + limit + from,
+                "X-User-Id: reader\r\n");
+    }
+
     /** Calls one of two scripts in Redis, by their digests. */
     static Protocol evalsha(String likeDigest, String unlikeDigest) {
         return taps(
@@ -121,12 +140,20 @@ record Protocol(String name, Wire wire, int operations, Template greeting, Templ
         return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "\r\n";
     }
 
-    private static Protocol batch() {
-        String body =
-                ("{\"post\":\"" + POST + "\",\"user\":\"" + USER + "\",\"action\":\"like\"}\n").repeat(BATCH_TAPS);
+    private static Protocol comment() {
+        String body = "{\"text\":\"What a view! I was there with " + USER + " last year, and saw only " + KEY
+                + " and fog.\"}";
+        String headers = AS_USER + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n";
+        return taps("comment", Wire.HTTP, "", like -> http("POST", "/v1/posts/" + POST + "/comments", headers) + body);
+    }
+
+    /** @param more further members of every second line */
+    private static Protocol batch(String name, String more) {
+        String line = "{\"post\":\"" + POST + "\",\"user\":\"" + USER + "\",\"action\":\"like\"";
+        String body = (line + "}\n" + line + more + "}\n").repeat(BATCH_TAPS / 2);
         String headers = "Content-Type: application/x-ndjson\r\nContent-Length: " + body.length() + "\r\n";
         Template request = new Template(http("POST", "/v1/likes:batch", headers) + body);
-        return new Protocol("batch", Wire.BATCH, BATCH_TAPS, new Template(""), request, request);
+        return new Protocol(name, Wire.BATCH, BATCH_TAPS, new Template(""), request, request);
     }
 
     private static Protocol socket() {

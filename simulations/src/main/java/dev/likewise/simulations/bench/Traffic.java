@@ -38,6 +38,7 @@ abstract class Traffic {
     private final long[] counts;
     private int users;
     private long failed;
+    private boolean comments;
 
     private Traffic(int posts) {
         this(UNUSED_POST.getAndAdd(posts), posts);
@@ -59,6 +60,43 @@ abstract class Traffic {
                 set(tap, random.nextInt(posts), newUser(), 1);
             }
         };
+    }
+
+    /** For requests that are always the same. */
+    static Traffic none() {
+        return new Traffic(0) {
+            @Override
+            void draw(Tap tap) {
+                tap.sequence++;
+            }
+        };
+    }
+
+    /** As {@link #likes}, but each tap is a comment. */
+    static Traffic comments(int posts) {
+        return likes(posts).asComments();
+    }
+
+    /** The comments of the feed: one post after the other gets a comment, so that no post stays empty. */
+    static Traffic feedComments(int posts) {
+        Traffic traffic = new Traffic(0, posts) {
+            @Override
+            void draw(Tap tap) {
+                int user = newUser();
+                set(tap, user % posts, user, 1);
+            }
+        };
+        return traffic.asComments();
+    }
+
+    private Traffic asComments() {
+        comments = true;
+        return this;
+    }
+
+    /** Whether the counts that must follow are those of comments, and not of likes. */
+    final boolean isComments() {
+        return comments;
     }
 
     /** As {@link #likes}, but 90 % of the likes go to 0.1 % of the posts. */

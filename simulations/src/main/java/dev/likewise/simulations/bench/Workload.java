@@ -16,6 +16,9 @@ enum Workload {
     MIXED(Stage.REGION, "taps on 1,000 posts, with 5 % unlikes and 15 % repeated likes"),
     SOAK(Stage.REGION, "mixed at half of the ceiling, beside a no-op at the same moment"),
     FEED(Stage.FEED, "pages of 20 posts for a user from a large store, beside the no-op route"),
+    COMMENT_PAGES(Stage.COMMENTS, "pages of 20 comments under a large post, beside a post with 100"),
+    COMMENT_ADDS(Stage.COMMENTS, "new users comment on one post and on many posts, beside likes of one post"),
+    COMMENT_FEED(Stage.COMMENTS, "pages of 20 posts with reactions and two comments each, beside plain pages"),
     ACKS(Stage.SIBLINGS, "one tap at a time in a region of two nodes, with acks region and acks node"),
     APPLY_REMOTE(Stage.WORLD, "a region applies the likes that the other regions take"),
     HEAL(Stage.WORLD, "a region is cut off, both sides take likes, and the cut heals");
@@ -24,6 +27,7 @@ enum Workload {
     enum Stage {
         REGION,
         FEED,
+        COMMENTS,
         SIBLINGS,
         WORLD
     }

@@ -66,6 +66,9 @@ final class Workloads {
             case MIXED -> taps(() -> Traffic.mixed(MIXED_POSTS), plan.connections);
             case SOAK -> soak();
             case FEED -> feed();
+            case COMMENT_PAGES -> new CommentWorkloads(lab, plan, contest).pages();
+            case COMMENT_ADDS -> new CommentWorkloads(lab, plan, contest).adds();
+            case COMMENT_FEED -> new CommentWorkloads(lab, plan, contest).feed();
             case ACKS -> acks();
             case APPLY_REMOTE -> applyRemote();
             case HEAL -> heal();
@@ -82,7 +85,7 @@ final class Workloads {
     private void count() throws IOException {
         for (Nodes nodes : lab.nodes()) {
             Traffic hot = Traffic.likes(1);
-            fill(nodes.load(Protocol.BATCH, hot, 1), Protocol.BATCH_TAPS);
+            lab.fill(nodes.load(Protocol.BATCH, hot, 1), Protocol.BATCH_TAPS);
             reads(nodes, Protocol.count(hot.posts().get(0)), hot);
         }
     }
@@ -164,20 +167,10 @@ final class Workloads {
             IntStream.range(0, plan.likes).forEach(unused -> likes.draw(tap));
             if (!nodes.shows(likes)) {
                 lab.note("filling " + nodes.name() + " with " + plan.likes + " likes");
-                fill(nodes.load(Protocol.BATCH, Traffic.feedLikes(plan.posts), BATCH_CONNECTIONS), plan.likes);
+                lab.fill(nodes.load(Protocol.BATCH, Traffic.feedLikes(plan.posts), BATCH_CONNECTIONS), plan.likes);
             }
             contest.check(nodes, likes);
             reads(nodes, Protocol.PAGE, Traffic.feedPages(plan.posts, plan.likes / Traffic.LIKES_PER_READER));
-        }
-    }
-
-    private void fill(Load batches, int likes) throws IOException {
-        long errors = generator
-                .start(batches, Math.max(1, likes / Protocol.BATCH_TAPS))
-                .await()
-                .errors();
-        if (errors > 0) {
-            throw new IOException("the nodes refused " + errors + " of the likes that the workload needs");
         }
     }
 
@@ -229,8 +222,8 @@ final class Workloads {
 
     private Map<String, Double> cutAndHeal(Nodes nodes, Traffic traffic, Load probe, int taps) throws IOException {
         nodes.cut();
-        fill(nodes.remoteLoad(Protocol.BATCH, traffic, BATCH_CONNECTIONS), taps);
-        fill(nodes.load(Protocol.BATCH, traffic, BATCH_CONNECTIONS), taps);
+        lab.fill(nodes.remoteLoad(Protocol.BATCH, traffic, BATCH_CONNECTIONS), taps);
+        lab.fill(nodes.load(Protocol.BATCH, traffic, BATCH_CONNECTIONS), taps);
         Generator.Run probing = generator.start(probe, Long.MAX_VALUE);
         long start = System.nanoTime();
         nodes.heal();

@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,28 @@ class BenchCommandTest {
                             .contains("ExitOnOutOfMemoryError", "TieredStopAtLevel");
                     assertThat(result.get("miscounted")).isEmpty();
                 });
+    }
+
+    @Test
+    void theWorkloadsWithCommentsGetGoodAnswersAndNoticeAMissingComment() throws IOException {
+        assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
+        String sizes = " --seconds=0.1 --rounds=1 --warm-up=0 --connections=2 --comments=100 --commented-posts=100";
+        Plan plan = CommandLine.populateCommand(new Plan(), ("--dir=" + data + sizes).split(" "));
+        try (Lab lab = new Lab(plan, note -> {})) {
+            for (Workload workload : EnumSet.range(Workload.COMMENT_PAGES, Workload.COMMENT_FEED)) {
+                Result result = Workloads.run(workload, lab, plan);
+                JsonNode contenders = mapper.valueToTree(result.json().get("contenders"));
+
+                assertThat(result.countsAreRight()).isTrue();
+                assertThat(contenders).hasSizeGreaterThan(1).allSatisfy(figures -> {
+                    assertThat(figures.at("/per_second/median").asDouble()).isPositive();
+                    assertThat(figures.at("/errors/max").asDouble(-1)).isZero();
+                });
+            }
+            Traffic unsent = Traffic.comments(1);
+            unsent.draw(new Traffic.Tap());
+            assertThat(lab.nodes().get(0).shows(unsent)).isFalse();
+        }
     }
 
     @Test

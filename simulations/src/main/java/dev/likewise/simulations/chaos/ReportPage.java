@@ -313,7 +313,8 @@ final class ReportPage {
               margin: 2em auto; padding: 0 1em; }
             h1.good, tr.good td:first-child { color: var(--good); } h1.bad, tr.bad td:first-child { color: var(--bad); }
             h2 { font-size: 15px; margin: 1.6em 0 .3em; } code { font-size: 13px; overflow-wrap: anywhere; }
-            table { border-collapse: collapse; } td, th { text-align: left; padding: .2em .8em .2em 0; vertical-align: top; }
+            table { border-collapse: collapse; display: block; overflow-x: auto; }
+            td, th { text-align: left; padding: .2em .8em .2em 0; vertical-align: top; }
             .number { font-variant-numeric: tabular-nums; text-align: right; }
             svg { width: 100%; height: auto; display: block; border-bottom: 1px solid var(--quiet); }
             svg text { font: 11px system-ui, sans-serif; fill: var(--paper); } svg text.axis { fill: var(--quiet); }

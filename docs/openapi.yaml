@@ -1068,6 +1068,57 @@ paths:
           $ref: "#/components/responses/Unauthorized"
         default:
           $ref: "#/components/responses/Problem"
+  /likewise/{module}:
+    get:
+      operationId: clientPart
+      tags: [node]
+      summary: A module that likewise.js loads for reactions or comments. Pages do not name these modules themselves.
+      parameters:
+        - name: module
+          in: path
+          required: true
+          schema:
+            type: string
+          example: comments.js
+        - name: If-None-Match
+          in: header
+          schema:
+            type: string
+      responses:
+        "200":
+          description: ECMAScript
+          headers:
+            ETag:
+              description: a strong tag
+              required: true
+              schema:
+                type: string
+            Cache-Control:
+              required: true
+              schema:
+                type: string
+          content:
+            text/javascript:
+              schema:
+                type: string
+        "304":
+          description: the client's copy is still valid
+          headers:
+            ETag:
+              required: true
+              schema:
+                type: string
+            Cache-Control:
+              schema:
+                type: string
+        "404":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        default:
+          $ref: "#/components/responses/Problem"
   /healthz:
     get:
       operationId: health

@@ -164,11 +164,12 @@
         </includes>
         <targetPath>dev/likewise/node/http</targetPath>
       </resource>
-      <!-- Nodes serve the file that the npm package has. -->
+      <!-- Nodes serve the files that the npm package has. -->
       <resource>
         <directory>../clients/web</directory>
         <includes>
           <include>likewise.js</include>
+          <include>likewise/*.js</include>
         </includes>
         <targetPath>dev/likewise/node/http</targetPath>
       </resource>

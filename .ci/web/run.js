@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import * as web from '@likewise/web';
@@ -16,7 +16,9 @@ const [node, token] = process.argv.slice(2);
 const packed = (file) => readFileSync(`node_modules/@likewise/web/${file}`, 'utf8');
 
 assert.match(packed('LICENSE'), /Apache License/);
-assert.ok(packed('likewise.js') === await (await fetch(`${node}/likewise.js`)).text(), 'the node serves another file');
+for (const file of ['likewise.js', ...readdirSync('node_modules/@likewise/web/likewise').map((name) => `likewise/${name}`)]) {
+  assert.ok(packed(file) === await (await fetch(`${node}/${file}`)).text(), `the node serves another ${file}`);
+}
 
 writeFileSync('Shop.tsx', /```tsx\n(.*?)```/s.exec(packed('README.md'))[1].replace('http://127.0.0.1:8080', node));
 execFileSync('node_modules/.bin/tsc', { stdio: 'inherit' });
@@ -29,7 +31,12 @@ same('web', Object.keys(web));
 same('react', Object.keys(react));
 same('client', Object.getOwnPropertyNames(web.Likewise.prototype).filter((name) => name !== 'constructor'));
 same('state', Object.keys(client.state('teapot')));
+const { WORDS } = await import('./node_modules/@likewise/web/likewise/looks.js');
+const types = /type CommentText =.*?\n}/s.exec(packed('likewise.d.ts'))[0];
+const texts = [...types.matchAll(/\| '(\w+)'|^ {2}(\w+)\(/gm)].map(([, text, method]) => text ?? method);
+assert.deepEqual(texts.sort(), Object.keys(WORDS).sort(), 'the types of the words for comments');
 assert.throws(() => new web.Likewise({ unknown: 1 }), ({ message }) => !same('options', /expected: (.*)\)/.exec(message)[1].split(', ')));
+web.defineCommentList(client);
 web.defineLikeButton(client); // `client` stays open: it must not keep this process alive
 
 const { Shop } = await import('./built/Shop.js');

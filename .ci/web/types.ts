@@ -4,7 +4,9 @@ import * as web from '@likewise/web';
 import * as react from '@likewise/web/react';
 
 export const declared = {
-  web: { Likewise: 1, defineLikeButton: 1, displayForm: 1, isApproximate: 1, showCount: 1, words: 1 } satisfies Record<keyof typeof web, 1>,
+  web: {
+    Likewise: 1, defineCommentList: 1, defineLikeButton: 1, displayForm: 1, isApproximate: 1, showCount: 1, words: 1,
+  } satisfies Record<keyof typeof web, 1>,
   react: { LikewiseProvider: 1, useLike: 1, useLikewise: 1 } satisfies Record<keyof typeof react, 1>,
   client: {
     region: 1, session: 1, state: 1, watch: 1, focus: 1, observe: 1, like: 1, unlike: 1, toggle: 1, flush: 1, close: 1,
@@ -21,6 +23,10 @@ export const declared = {
 
 export function neverCalled(client: web.Likewise) {
   web.defineLikeButton(new web.Likewise({ url: ['a', 'b'], token: async () => null, fetch }), { label: ({ display }) => display });
+  web.defineCommentList(client, { nameOf: (user) => user, words: { reply: 'Antworten', title: (_, display) => display } });
+  client.like(7, '❤️');
+  // @ts-expect-error: no such text
+  web.defineCommentList(client, { words: { answer: 'Antworten' } });
   document.addEventListener('likewise-refused', ({ detail }) => detail.status);
   // @ts-expect-error: no such option
   new web.Likewise({ debounce: 3 });

@@ -8,7 +8,7 @@ export interface Problem {
   status?: number;
   detail?: string;
   field?: string;
-  /** Seconds until a new visitor may try again, after status 429. */
+  /** Seconds until the person may try again, after status 429. */
   retry_after?: number;
 }
 
@@ -94,7 +94,7 @@ export class Likewise {
   /** Keeps a post in focus while an element is visible, until the returned function is called. */
   observe(element: Element, post: PostId): () => void;
   /** Taps resolve when no tap on the post is pending. They never reject: `error` says if the tap was taken back. */
-  like(post: PostId): Promise<LikeState>;
+  like(post: PostId, reaction?: string): Promise<LikeState>;
   unlike(post: PostId): Promise<LikeState>;
   toggle(post: PostId): Promise<LikeState>;
   /** Sends all waiting taps now. */
@@ -123,7 +123,53 @@ export interface ButtonOptions extends Partial<Words> {
   /** The name of the element. Default: `like-button`. */
   name?: string;
   nameOf?: NameOf;
+  reactionWords?: Partial<ReactionWords>;
 }
+
+/** What screen readers say for `<like-button reactions>`. */
+export interface ReactionWords {
+  /** The name of all reactions together, if the element has no `label`. */
+  group(): string;
+  /** The name of the menu, and of its button. */
+  choose(): string;
+  /** "👍, 12 people". `count` is null if it is hidden. */
+  reaction(name: string, count: number | null, display: string): string;
+}
+
+/** The texts of `<comment-list>` that never change. likewise/looks.js has the English ones. */
+export type CommentText =
+  | 'sort' | 'top' | 'new' | 'old' | 'loading' | 'empty' | 'unread' | 'again' | 'more' | 'fresh' | 'moreReplies'
+  | 'signIn' | 'closed' | 'write' | 'send' | 'cancel' | 'save' | 'reply' | 'edit' | 'editing' | 'delete' | 'deleting'
+  | 'report' | 'reporting' | 'pin' | 'unpin' | 'approve' | 'author' | 'pinned' | 'edited' | 'gone' | 'onlyYou'
+  | 'toApprove' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved';
+
+/** All texts of `<comment-list>`. `display` is the count for people. */
+export interface CommentWords extends Record<CommentText, string> {
+  /** "12 comments". `count` is null until it is known. */
+  title(count: number | null, display: string): string;
+  /** "Show 5 replies". */
+  replies(count: number, display: string): string;
+  /** The name of a comment's heart for screen readers. `count` is null if it is hidden. */
+  like(count: number | null, display: string): string;
+  replyTo(name: string): string;
+  /** Says about how many characters the user must remove. */
+  tooLong(characters: number): string;
+  /** "5 minutes ago". Both times are milliseconds since 1970. */
+  time(at: number, now: number): string;
+  /** Says why something failed. The problem is empty if no node answered. */
+  refusal(problem: Problem): string;
+}
+
+export interface CommentListOptions {
+  /** The name of the element. Default: `comment-list`. */
+  name?: string;
+  /** Without a name, the list shows the user's id. */
+  nameOf?: NameOf;
+  words?: Partial<CommentWords>;
+}
+
+/** Defines `<comment-list post="…">`. Another call moves the lists to the new client. Does nothing on a server. */
+export function defineCommentList(client: Likewise, options?: CommentListOptions): void;
 
 /** Defines `<like-button post="…">`. Another call moves the buttons to the new client. Does nothing on a server. */
 export function defineLikeButton(client: Likewise, options?: ButtonOptions): void;

@@ -7,9 +7,9 @@
  *   Live       the socket for the posts in focus
  *   Visitor    the identity that a node gives to a browser whose user has no account
  *   Likewise   the API: sends taps and reads counts
- *   showCount, words, defineLikeButton   for the page
+ *   showCount, words, defineLikeButton, defineCommentList   for the page
  *
- * It is one file, so that a page needs one request and no build step, and never gets parts of two versions.
+ * A heart needs only this file, and no build step. Reactions and comments are in ./likewise/, and load when needed.
  * Platform features (fetch, WebSocket, timers, randomness) are options, so that tests can replace them.
  */
 
@@ -46,8 +46,9 @@ const GATHER = 20; // reads within this time share a request
 const GAP = 250; // between two polls, however many posts there are
 const QUERY_MAX = 4_000; // characters of posts in one request
 const PAGE_MAX = 200; // posts in one request
+const COMMENTED_MAX = 50; // the same with their comments
 const SAID_MAX = 100; // posts in one message to a socket
-const FRAME_BYTES = 48; // bytes of a message without its posts
+const FRAME_BYTES = 80; // bytes of a message without its posts
 const SAID_BYTES = 1_024; // every node accepts this size; used if the node names no limit
 const PROBE_MIN = 2_000; // the shortest wait before a failed region is pinged
 const STEADY = 30_000; // a socket that works for this long is steady; a greeting is not enough
@@ -161,6 +162,12 @@ const isUnfitForPaths = (id) => /[/\\%;]|^\.\.?$/.test(id);
 /** The part of a request that sends a value as JSON. */
 const withJson = (value) => ({ headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(value) });
 
+/** The parameter that asks for what these posts show beside their counts. */
+function withOf(posts, separator) {
+  const all = new Set(posts.flatMap((post) => [...post.with]));
+  return all.size > 0 ? `${separator}with=${[...all]}` : '';
+}
+
 const isProblem = ({ body }, slug) => `${body.type}`.endsWith(`/${slug}`);
 
 /** Whether a refused request may succeed later. A refused token is retried only if its key may still arrive. */
@@ -197,7 +204,10 @@ class Post {
   ahead = false; // this region's anonymous counts may lack the user's own tap
   acked = undefined; // whether the user likes it
   known = false; // whether the post was read as this user
-  tap = null; // {liked, key, at, attempts, isHeld}
+  with = new Set(); // what the page shows beside the count: reactions, comments
+  more = {}; // the latest answers, with those fields
+  mine = []; // the user's reactions
+  tap = null; // {liked, reaction, key, at, attempts, isHeld}
   sending = false;
   unsure = false; // an unanswered tap may have reached a node
   heard = null; // a count that came while a tap was sent
@@ -250,6 +260,7 @@ class Post {
     this.heard = this.sending ? news : null;
     if (this.sending) return;
     this.hidden = news.hidden === true;
+    Object.assign(this.more, news);
     if (!this.hidden) this.base = news.count;
   }
 
@@ -379,6 +390,7 @@ class Live {
   #attempts = 0; // since the last socket that was steady
   #retryMs = 0; // the wait that the node's goodbye asked for
   #asked = new Set();
+  #with = []; // what was asked for beside the counts
   #fresh = new Set(); // followed posts whose count has arrived
   #max = 0; // how many posts the node lets a socket follow
   #bytesMax = SAID_BYTES; // the size limit of a message to the node
@@ -408,12 +420,14 @@ class Live {
     this.#saying = null;
     const posts = this.#hooks.posts().filter((id) => jsonBytes(id) + FRAME_BYTES <= this.#bytesMax); // others are polled
     const wanted = new Set(posts.slice(Math.max(0, posts.length - this.#max)));
-    const gone = [...this.#asked].filter((id) => !wanted.has(id));
-    const added = [...wanted].filter((id) => !this.#asked.has(id));
+    const isSame = this.#with.length === this.#hooks.with.size;
+    this.#with = [...this.#hooks.with];
+    const gone = [...this.#asked].filter((id) => !(isSame && wanted.has(id)));
+    const added = [...wanted].filter((id) => !(isSame && this.#asked.has(id)));
     if (this.#asked.size === 0) this.#listen(this.#silentMs);
     for (const id of gone) this.#fresh.delete(id);
     this.#sendPosts({ type: 'unsubscribe', posts: [] }, gone);
-    this.#sendPosts({ type: 'subscribe', posts: [], on: this.#o.on }, added);
+    this.#sendPosts({ type: 'subscribe', posts: [], on: this.#o.on, ...(this.#with[0] && { with: this.#with }) }, added);
     this.#asked = wanted;
   }
 
@@ -682,6 +696,8 @@ class Visitor {
   }
 }
 
+const INNER = Symbol.for('likewise.inner');
+
 /** The client for one user, or for an anonymous viewer, on this page. */
 export class Likewise {
   #o;
@@ -689,6 +705,7 @@ export class Likewise {
   #live;
   #posts = new Map();
   #focus = new Set(); // oldest first
+  #with = new Set(); // of all posts; only grows
   #token; // undefined until it is fetched; null if not signed in
   #renewing = null;
   #watchesAnonymously = false; // the last socket was opened without a user
@@ -725,6 +742,7 @@ export class Likewise {
     });
     this.#live = new Live(o, {
       posts: () => [...this.#focus],
+      with: this.#with,
       address: () => this.#socketAddress(),
       session: () => this.session,
       count: (frame) => {
@@ -808,7 +826,8 @@ export class Likewise {
   /** Another window or device reports a tap. A node is asked for the current state. */
   #tappedElsewhere(id, liked) {
     const post = this.#posts.get(id);
-    if (post && post.acked !== liked && !(post.sending && post.liked === liked)) this.#readAsUserSoon([post]);
+    const mayDiffer = post && (post.acked !== liked || post.with.has('reactions'));
+    if (mayDiffer && !(post.sending && post.liked === liked)) this.#readAsUserSoon([post]);
   }
 
   /** The user's last taps, for the next request to any node. Code that taps by other means may share it. */
@@ -877,8 +896,8 @@ export class Likewise {
   }
 
   /** Taps resolve to the post's state when no tap is pending. `error` says if the tap was taken back. */
-  like(id) {
-    return this.#tap(this.#post(id), true);
+  like(id, reaction) {
+    return this.#tap(this.#post(id), true, reaction);
   }
 
   unlike(id) {
@@ -907,6 +926,30 @@ export class Likewise {
     this.#o.clearTimeout(this.#adoptTimer);
   }
 
+  /** For the modules in ./likewise/. A cache may pair them with an older copy of this file, so only add to it. */
+  [INNER] = {
+    options: () => this.#o,
+    moment: () => this.#moment(),
+    hasAccount: () => this.#isSomebody() && !this.#visiting(),
+    isClosed: () => this.#closed,
+    isTransient,
+    displayForm,
+    waitMs: (attempt) => this.#regions.waitMs() + backoff(this.#o, attempt),
+    send: (id, tap) => this.#send(this.#post(id), tap),
+    ask: async (method, path, init) => {
+      if (this.#token === undefined) await this.#renew();
+      return this.#ask(method, path, init);
+    },
+    want: (id, word) => {
+      const post = this.#post(id);
+      post.with.add(word);
+      this.#with.add(word);
+      this.#live.update();
+      this.#readAsUserSoon([post]);
+      return post;
+    },
+  };
+
   #post(given) {
     const id = `${given ?? ''}`; // a number is an id too
     if (!this.#posts.has(id)) this.#posts.set(id, new Post(id, this.#o.now));
@@ -915,16 +958,16 @@ export class Likewise {
 
   // ---- Taps
 
-  #tap(post, liked) {
+  #tap(post, liked, reaction) {
     if (!post.isId) return Promise.resolve(post.state());
     const done = new Promise((resolve) => post.waiters.push(resolve));
     post.shown = liked; // the user expects this change
     post.turnedAt = -Infinity;
-    if (liked !== (post.tap ?? { liked: post.acked }).liked || (post.unsure && !post.tap)) {
+    if (reaction || liked !== (post.tap ?? { liked: post.acked }).liked || (post.unsure && !post.tap)) {
       // Each tap has its own key. With a key for post and action, "like, unlike, like" would be only two taps.
       const nonce = crypto.getRandomValues(new Uint8Array(16));
       const key = Array.from(nonce, (byte) => byte.toString(16).padStart(2, '0')).join('');
-      post.tap = { liked, key, attempts: 0, ...this.#moment() };
+      post.tap = { liked, reaction, key, attempts: 0, ...this.#moment() };
       post.error = null;
       this.#keepTap(post);
       // A new visitor needs two requests, and a page that is being closed can send only one.
@@ -945,7 +988,7 @@ export class Likewise {
     post.timer = null;
     const { tap } = post;
     if (!tap || post.sending) return; // the latest tap is sent after the answer
-    if (tap.liked === post.acked && !post.unsure) return this.#settle(post, null); // the taps cancel out
+    if (tap.liked === post.acked && !tap.reaction && !post.unsure) return this.#settle(post, null); // the taps cancel out
     if (this.#o.now() - tap.at > DAY) return this.#settle(post, { title: 'No region took the tap within a day.' });
     const wait = this.#regions.waitMs();
     if (wait > 0) {
@@ -968,6 +1011,7 @@ export class Likewise {
       post.unsure = false;
       post.answers += 1;
       post.acked = answer.body.current ?? answer.body.liked; // the result of this tap, or of a later one
+      post.mine = answer.body.mine ?? post.mine;
       post.ahead = answer.body.superseded === true; // this region may not have the newer tap yet
       post.hear(answer.body);
       post.dueAt = Math.max(post.dueAt, this.#o.now() + this.#o.livePollMs); // caches may not know of it yet
@@ -997,8 +1041,10 @@ export class Likewise {
     if (tap.attempts > 0) headers['Likewise-Tap-Age'] = `${Math.max(0, Math.round(this.#o.now() - tap.at))}`;
     if (tap.time) headers['Likewise-Tap-Time'] = `${tap.time}`;
     // Not in the path: a proxy may decode a slash there.
-    const path = `/v1/me/likes?post=${encodeURIComponent(post.id)}`;
-    const asked = this.#ask(tap.liked ? 'PUT' : 'DELETE', path, { headers, keepalive: true, isAnswer: isLike, isTap: true });
+    const path = tap.path ?? `/v1/me/likes?post=${encodeURIComponent(post.id)}`;
+    const init = tap.reaction ? withJson({ reaction: tap.reaction }) : {};
+    Object.assign(init, { headers: { ...init.headers, ...headers }, keepalive: true, isAnswer: tap.isAnswer ?? isLike, isTap: true });
+    const asked = this.#ask(tap.liked ? 'PUT' : 'DELETE', path, init);
     if (this.#visiting()) {
       this.#visitor.tapped(post.id);
       this.#visitorTaps.add(asked);
@@ -1063,7 +1109,7 @@ export class Likewise {
   #keepTap({ id, tap }) {
     if (!this.#o.keepTaps) return;
     const { [id]: _, ...taps } = this.#kept('taps') ?? {};
-    if (tap) taps[id] = { liked: tap.liked, key: tap.key, time: tap.time, at: this.#o.date() - this.#o.now() + tap.at };
+    if (tap) taps[id] = { liked: tap.liked, reaction: tap.reaction, key: tap.key, time: tap.time, at: this.#o.date() - this.#o.now() + tap.at };
     this.#keep('taps', Object.keys(taps).length > 0 ? taps : null);
   }
 
@@ -1126,7 +1172,8 @@ export class Likewise {
     const due = this.#readable().filter(({ dueAt }) => dueAt <= this.#o.now()).sort((a, b) => a.dueAt - b.dueAt);
     const asUser = ({ id, known, hidden, own, ahead }) => !known || hidden || own || ahead || isUnfitForPaths(id);
     const sizeOf = ({ id }) => encodeURIComponent(id).length + 1; // and a comma
-    for (const page of inPieces(due.filter(asUser), sizeOf, QUERY_MAX, PAGE_MAX)) this.#readAsUser(page);
+    const pageMax = this.#with.has('comments') ? COMMENTED_MAX : PAGE_MAX;
+    for (const page of inPieces(due.filter(asUser), sizeOf, QUERY_MAX, pageMax)) this.#readAsUser(page);
     const next = due.find((post) => !asUser(post));
     if (next) {
       this.#pollAt = this.#o.now() + GAP;
@@ -1136,12 +1183,16 @@ export class Likewise {
   }
 
   #readAsUser(page) {
-    this.#reading(page, this.#askPage(page.map(({ id }) => id)), (post, { posts, tries }, before) => {
+    this.#reading(page, this.#askPage(page), (post, { posts, tries }, before) => {
       const news = posts[post.id];
       if (!isNews(news)) return false;
       const isSure = typeof news.liked === 'boolean';
       const isAfterTaps = post.answers === before.answers;
-      if (isAfterTaps && !post.sending && !post.unsure) post.acked = isSure ? news.liked : tries > 0 && post.acked === true;
+      if (isAfterTaps && !post.sending && !post.unsure) {
+        post.acked = isSure ? news.liked : tries > 0 && post.acked === true;
+        post.mine = news.mine ?? [];
+      }
+      post.more.several_reactions = news.several_reactions;
       const isLatest = post.epoch === before.epoch;
       const isAhead = news.by_session === true;
       if (isLatest || (isAfterTaps && (isAhead || post.ahead))) post.hear(news);
@@ -1158,10 +1209,11 @@ export class Likewise {
    * preflight. Reads anonymously if the user is not signed in or the token is refused. `tries` then says how often to
    * ask again for the user's likes.
    */
-  async #askPage(ids) {
+  async #askPage(page) {
+    const ids = page.map(({ id }) => id);
     const isAnswer = ({ posts }) => isObject(posts);
     const lookup = { isAnswer, ...withJson({ posts: ids }) };
-    const ask = (asUser) => this.#ask('POST', '/v1/likes:lookup', { ...lookup, asUser });
+    const ask = (asUser) => this.#ask('POST', `/v1/likes:lookup${withOf(page, '?')}`, { ...lookup, asUser });
     const triedFor = ({ status, body }, tries) => ({ status, body: { ...body, tries } });
     let tries = 0;
     if (this.#token === undefined) await this.#renew().catch(() => { tries = KEY_READS; });
@@ -1172,7 +1224,7 @@ export class Likewise {
       if (answer.awaitsKey) tries = KEY_READS;
     }
     if (ids.some((id) => id.includes(','))) return triedFor(await ask(false), tries);
-    const path = `/v1/likes?posts=${ids.map(encodeURIComponent).join(',')}`;
+    const path = `/v1/likes?posts=${ids.map(encodeURIComponent).join(',')}${withOf(page, '&')}`;
     return triedFor(await this.#ask('GET', path, { asUser: false, isAnswer }), tries);
   }
 
@@ -1190,7 +1242,8 @@ export class Likewise {
 
   #poll(post) {
     const init = { asUser: false, cache: 'no-cache', isAnswer: isNews };
-    this.#reading([post], this.#ask('GET', `/v1/posts/${encodeURIComponent(post.id)}/likes`, init), (_, news, before) => {
+    const path = `/v1/posts/${encodeURIComponent(post.id)}/likes${withOf([post], '?')}`;
+    this.#reading([post], this.#ask('GET', path, init), (_, news, before) => {
       if (news.hidden) post.own = !(post.known = false);
       else if (post.epoch === before.epoch) post.hear(news);
       return true;
@@ -1260,7 +1313,7 @@ export class Likewise {
       const answer = await this.#o.fetch(base + path, { ...init, method, headers, signal });
       const json = await answer.json().catch(() => null);
       // A success with a truncated or unexpected body is a failure.
-      if (answer.ok && !(isObject(json) && isAnswer(json))) throw new TypeError(`${path}: not an answer as documented`);
+      if (answer.ok && isAnswer && !(isObject(json) && isAnswer(json))) throw new TypeError(`${path}: not an answer as documented`);
       return { status: answer.status, headers: answer.headers, body: isObject(json) ? json : {} };
     }).catch((e) => {
       this.#regions.failed(base);
@@ -1383,67 +1436,32 @@ function heartShape() {
 }
 
 /**
- * Defines `<like-button post="…">`: a toggle button with the count in its name. The attribute `label` replaces the word
- * "Like" in that name. If a tap is taken back, it says so, and fires `likewise-refused` with the problem. Another call
- * moves the existing buttons to the new client. `options` may replace each of `words`.
+ * Defines an element for a post, or moves its instances to a new client. `build` gets each new instance, and returns a
+ * function of post, client and options. That function starts to show the post, and returns the functions that stop it.
  */
-export function defineLikeButton(client, { name = 'like-button', ...options } = {}) {
+function define(name, served, build) {
   if (!globalThis.customElements) return; // the page is rendered on a server, and runs this again in a browser
   const defined = customElements.get(name);
   if (defined?.serveWith) {
-    defined.serveWith(client, options);
+    defined.serveWith(...served);
     return;
   }
   const inPage = new Set();
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync(STYLE);
-  const say = (what, state) => (options[what] ?? words[what])(state, options.nameOf);
   customElements.define(name, class extends HTMLElement {
-    static observedAttributes = ['post', 'label'];
+    static observedAttributes = ['post', 'label', 'reactions', 'sort'];
     #stop = [];
-    #parts;
+    #start = build(this, () => served[0]);
 
     static serveWith(...next) {
-      [client, options] = next;
+      served = next;
       for (const element of [...inPage]) element.connectedCallback();
-    }
-
-    constructor() {
-      super();
-      const root = this.attachShadow({ mode: 'open', delegatesFocus: true });
-      root.adoptedStyleSheets = [sheet];
-      const [button, heart, count, likedBy, note] = ['button', 'heart', 'count', 'liked-by', 'note']
-        .map((part) => Object.assign(document.createElement(part === 'button' ? part : 'span'), { part }));
-      this.#parts = { button, count, likedBy, note };
-      button.type = 'button';
-      note.setAttribute('role', 'status');
-      heart.append(heartShape());
-      button.append(heart, count);
-      root.append(button, likedBy, note);
-      button.addEventListener('click', async () => {
-        const { error: detail } = await client.toggle(this.getAttribute('post'));
-        if (detail) this.dispatchEvent(new CustomEvent('likewise-refused', { bubbles: true, composed: true, detail }));
-      });
-    }
-
-    #show(state) {
-      const { button, count } = this.#parts;
-      const own = this.getAttribute('label');
-      button.setAttribute('aria-pressed', state.liked);
-      button.setAttribute('aria-label', own ? [own, state.display].filter(Boolean).join(', ') : say('label', state));
-      showCount(count, state);
-      for (const what of ['likedBy', 'note']) {
-        const text = say(what, state);
-        // A screen reader would say the note again at each write.
-        if (this.#parts[what].textContent !== text) this.#parts[what].textContent = text;
-      }
     }
 
     connectedCallback() {
       this.disconnectedCallback(); // the attribute comes first if the element existed before this module
       inPage.add(this);
       const post = this.getAttribute('post');
-      if (post) this.#stop = [client.watch(post, (state) => this.#show(state)), client.observe(this, post)];
+      if (post) this.#stop = this.#start(post, ...served);
     }
 
     disconnectedCallback() {
@@ -1457,8 +1475,67 @@ export function defineLikeButton(client, { name = 'like-button', ...options } = 
   });
 }
 
-// A page that loads this file by a script tag gets the button at once. An import defines nothing, and so does a bundle,
-// which has another name.
+/** Gives an element to a module when that has loaded. Returns the function that stops it. */
+function attach(loading, ...given) {
+  let stop = () => { loading = null; };
+  loading.then((module) => { if (loading) stop = module.attach(...given); });
+  return () => stop();
+}
+
+let sheet;
+
+/**
+ * Defines `<like-button post="…">`: a toggle button with the count in its name. The attribute `label` replaces the word
+ * "Like" in that name. If a tap is taken back, it says so, and fires `likewise-refused` with the problem. Another call
+ * moves the existing buttons to the new client. `options` may replace each of `words`.
+ */
+export function defineLikeButton(first, { name = 'like-button', ...given } = {}) {
+  define(name, [first, given], (element, clientNow) => {
+    if (!sheet) (sheet = new CSSStyleSheet()).replaceSync(STYLE);
+    const root = element.attachShadow({ mode: 'open', delegatesFocus: true });
+    root.adoptedStyleSheets = [sheet];
+    const [button, heart, count, likedBy, note] = ['button', 'heart', 'count', 'liked-by', 'note']
+      .map((part) => Object.assign(document.createElement(part === 'button' ? part : 'span'), { part }));
+    button.type = 'button';
+    note.setAttribute('role', 'status');
+    heart.append(heartShape());
+    button.append(heart, count);
+    root.append(button, likedBy, note);
+    button.addEventListener('click', async () => {
+      const { error: detail } = await clientNow().toggle(element.getAttribute('post'));
+      if (detail) element.dispatchEvent(new CustomEvent('likewise-refused', { bubbles: true, composed: true, detail }));
+    });
+    return (post, client, options) => {
+      const say = (what, state) => (options[what] ?? words[what])(state, options.nameOf);
+      const show = (state) => {
+        const own = element.getAttribute('label');
+        button.setAttribute('aria-pressed', state.liked);
+        button.setAttribute('aria-label', own ? [own, state.display].filter(Boolean).join(', ') : say('label', state));
+        showCount(count, state);
+        for (const [what, part] of Object.entries({ likedBy, note })) {
+          const text = say(what, state);
+          // A screen reader would say the note again at each write.
+          if (part.textContent !== text) part.textContent = text;
+        }
+      };
+      const stops = [client.watch(post, show), client.observe(element, post)];
+      if (element.hasAttribute('reactions')) stops.push(attach(import('./likewise/reactions.js'), element, post, client, options, say));
+      return stops;
+    };
+  });
+}
+
+/** Defines `<comment-list post="…">`, in the same way. */
+export function defineCommentList(first, { name = 'comment-list', ...given } = {}) {
+  define(name, [first, given], (element) => (...served) => [attach(import('./likewise/comments.js'), element, ...served)]);
+}
+
+// A page that loads this file by a script tag gets the elements at once. An import defines nothing, and so does a
+// bundle, which has another name.
 const tag = [...globalThis.document?.scripts ?? []].find(({ src }) => src === import.meta.url);
 const home = /^([^?#]*)\/likewise\.js([?#]|$)/.exec(tag?.src ?? '')?.[1];
-if (home && !customElements.get('like-button')) defineLikeButton(new Likewise({ url: tag.dataset.url ?? home }));
+if (home && !customElements.get('like-button')) {
+  const client = new Likewise({ url: tag.dataset.url ?? home });
+  defineLikeButton(client);
+  if (!customElements.get('comment-list')) defineCommentList(client);
+}

@@ -212,3 +212,25 @@ export function equal(actual, expected, what = 'value') {
 export function ok(condition, what) {
   if (!condition) throw new Error(`not so: ${what}`);
 }
+
+/** Lets the clock go on until something is so. Modules load in real time meanwhile. */
+export async function eventually(clock, condition, what = `${condition}`) {
+  const end = performance.now() + 20_000;
+  while (!condition()) {
+    ok(performance.now() < end, what);
+    await clock.advance(10);
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+}
+
+let elements = 0;
+
+/** Defines an element under a new name, and puts one into the page in place of all others. */
+export function placed(define, client, attributes, options = {}) {
+  const name = `placed-${elements += 1}`;
+  define(client, { name, ...options });
+  const element = document.createElement(name);
+  for (const [attribute, value] of Object.entries(attributes)) element.setAttribute(attribute, value);
+  document.body.replaceChildren(element);
+  return element;
+}

@@ -28,6 +28,7 @@ enum Console {
     /** All files except the page itself. */
     static final List<String> FILES = List.of(
             "columns.js",
+            "comments.js",
             "console.css",
             "control.js",
             "development.js",
@@ -42,6 +43,7 @@ enum Console {
             "main.js",
             "members.js",
             "metrics.js",
+            "moderation.js",
             "net.js",
             "operator.js",
             "play.js",
@@ -55,6 +57,7 @@ enum Console {
             "tabs.js",
             "taps.js",
             "timeline.js",
+            "token.js",
             "verdict.js",
             "wires.js",
             "words.js");
@@ -68,7 +71,7 @@ enum Console {
         this.mode = mode;
     }
 
-    /** The page under {@code /}, and its files under {@code /console/}. */
+    /** The page under {@code /}, its files under {@code /console/}, and on the admin port the moderators' page. */
     List<RouteSpec> routes() {
         return ROUTES.computeIfAbsent(this, Console::load);
     }
@@ -76,6 +79,9 @@ enum Console {
     private List<RouteSpec> load() {
         List<RouteSpec> routes = new ArrayList<>();
         routes.add(route("/", Media.HTML, page(mode)));
+        if (this == OPERATOR) {
+            routes.add(route("/moderation", Media.HTML, page("moderation")));
+        }
         routes.add(route("/console/runbooks", Media.HTML, page("runbooks")));
         routes.add(route("/console/" + RUNBOOKS, Media.TEXT, StaticResource.inJar(RUNBOOKS)));
         FILES.forEach(

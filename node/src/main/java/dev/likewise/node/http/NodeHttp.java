@@ -238,6 +238,7 @@ public final class NodeHttp implements AutoCloseable {
         routes.add(StaticResource.OPEN_API);
         routes.add(StaticResource.LIVE_SCHEMA);
         routes.add(StaticResource.CLIENT_MODULE);
+        routes.add(StaticResource.CLIENT_PARTS);
         return routes;
     }
 

@@ -3,6 +3,8 @@ package dev.likewise.node.http;
 import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -15,7 +17,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
 /** Serves content that never changes. The content is compressed once, and each form has a strong ETag. */
@@ -29,6 +34,13 @@ final class StaticResource implements Route {
     /** {@code GET /likewise.js}: likes and counts for pages, {@code clients/web/likewise.js} in the sources. */
     static final RouteSpec CLIENT_MODULE =
             publicFile("likewise.js", Media.JAVASCRIPT, Media.JAVASCRIPT.type() + "; charset=utf-8");
+
+    /** The files of {@code clients/web/likewise}. */
+    static final List<String> CLIENT_FILES =
+            List.of("comment.js", "comments.js", "looks.js", "parts.js", "reactions.js", "writing.js");
+
+    /** {@code GET /likewise/{module}}: what {@code likewise.js} loads for reactions and comments. */
+    static final RouteSpec CLIENT_PARTS = clientParts();
 
     /** {@code GET /example}: a page with hearts. Only {@code dev} serves it. */
     static final RouteSpec EXAMPLE_PAGE = RouteSpec.get(
@@ -106,6 +118,23 @@ final class StaticResource implements Route {
             throw new UncheckedIOException("gzip failed in memory", e);
         }
         return packed.toByteArray();
+    }
+
+    private static RouteSpec clientParts() {
+        String type = Media.JAVASCRIPT.type() + "; charset=utf-8";
+        Map<String, Route> files = CLIENT_FILES.stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        name -> name,
+                        name -> publicFile("likewise/" + name, Media.JAVASCRIPT, type)
+                                .route()));
+        return RouteSpec.get("/likewise/{module}", Media.JAVASCRIPT, (request, responder) -> {
+            Route file = files.get(request.pathText("module"));
+            if (file == null) {
+                throw new ProblemException(
+                        ProblemType.NOT_FOUND, "no such module (expected: " + String.join(", ", CLIENT_FILES) + ")");
+            }
+            file.handle(request, responder);
+        });
     }
 
     private static RouteSpec publicFile(String name, Media media, String contentType) {

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -110,6 +112,31 @@ class ClientModuleTest {
         return testsOf("show");
     }
 
+    @TestFactory
+    Stream<DynamicTest> reactionsAreTapsToo() {
+        return testsOf("reactions");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noDraftIsLostAndNoCommentIsDoubled() {
+        return testsOf("comments");
+    }
+
+    @Test
+    void eachModuleOfThePackageIsServed() throws IOException {
+        Path folder = Path.of(System.getProperty("likewise.root"), "clients", "web", "likewise");
+        try (Stream<Path> files = Files.list(folder)) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .containsExactlyInAnyOrderElementsOf(StaticResource.CLIENT_FILES);
+        }
+        for (String file : StaticResource.CLIENT_FILES) {
+            assertThat(node.get("/likewise/" + file).body())
+                    .isEqualTo(Files.readString(folder.resolve(file)))
+                    .as("people's words must never become HTML")
+                    .doesNotContainPattern("innerHTML|outerHTML|insertAdjacentHTML|setHTML");
+        }
+    }
+
     /** Whoever sees a first like button waits for it: as browsers get it, with the words that say why. */
     @Test
     void theModuleStaysSmall() {
@@ -117,6 +144,6 @@ class ClientModuleTest {
                         .headers()
                         .firstValueAsLong("Content-Length")
                         .orElseThrow())
-                .isLessThan(21_000);
+                .isLessThan(22_000);
     }
 }

@@ -63,6 +63,8 @@ class ConsoleTest {
     void thePageKnowsOnWhichPortItIs() {
         assertThat(running.get("/").body()).contains("data-mode=\"development\"");
         assertThat(admin("/").body()).contains("data-mode=\"operator\"");
+        assertThat(admin("/moderation").body()).contains("data-mode=\"moderation\"");
+        assertThat(running.get("/moderation").statusCode()).isEqualTo(404);
     }
 
     @Test
@@ -153,6 +155,11 @@ class ConsoleTest {
         try (RunningNode guarded = TestNodes.withAdminToken()) {
             assertThat(guarded.call("GET", guarded.adminUri("/"), "").statusCode())
                     .isEqualTo(200);
+            assertThat(guarded.call("GET", guarded.adminUri("/moderation"), "").statusCode())
+                    .isEqualTo(200);
+            assertThat(guarded.call("GET", guarded.adminUri("/v1/admin/comments/queue"), "")
+                            .statusCode())
+                    .isEqualTo(401);
             assertThat(guarded.call("GET", guarded.adminUri("/console/main.js"), "")
                             .statusCode())
                     .isEqualTo(200);

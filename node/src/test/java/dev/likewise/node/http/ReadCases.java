@@ -185,6 +185,7 @@ final class ReadCases {
     private static List<ApiCase> others() {
         ApiCase description = ApiCase.of("the description", "GET", "/openapi.yaml", "/openapi.yaml");
         ApiCase module = ApiCase.of("the client module", "GET", "/likewise.js", "/likewise.js");
+        ApiCase part = ApiCase.of("a part of the client", "GET", "/likewise/{module}", "/likewise/comments.js");
         ApiCase schema = ApiCase.of("the schema of sockets", "GET", "/live.schema.json", "/live.schema.json");
         return List.of(
                 ApiCase.of("regions", "GET", "/v1/regions", "/v1/regions"),
@@ -194,6 +195,10 @@ final class ReadCases {
                         .named("a description that is known")
                         .with("If-None-Match", "*")
                         .gives(304),
+                part,
+                part.named("a part that is known").with("If-None-Match", "*").gives(304),
+                ApiCase.of("no such part", "GET", "/likewise/{module}", "/likewise/other.js")
+                        .refused(404, "not-found"),
                 module,
                 module.named("a client module that is known")
                         .with("If-None-Match", "*")

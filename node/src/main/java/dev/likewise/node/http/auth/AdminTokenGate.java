@@ -17,7 +17,7 @@ import java.util.Set;
  * browser has no token until the page asks for it. Those files hold no data.
  */
 final class AdminTokenGate implements Gate {
-    private static final Set<String> OPEN = Set.of("/healthz", "/readyz", "/");
+    private static final Set<String> OPEN = Set.of("/healthz", "/readyz", "/", "/moderation");
     private static final String CONSOLE = "/console/";
 
     private final WatchedFiles<AdminToken> token;

@@ -65,10 +65,10 @@ function words(fault) {
 }
 
 /** Sends a tap and records the answer. Rejects if the tap was not acknowledged. */
-export async function tap(place, post, user, like) {
+export async function tap(place, post, user, like, body) {
   const path = `/v1/posts/${id(post)}/likes`;
   try {
-    const answer = await node[place].call(like ? "POST" : "DELETE", path, { user });
+    const answer = await node[place].call(like ? "POST" : "DELETE", path, { user, body });
     tapLogOf(post).acknowledged(user, like, answer);
     return answer;
   } catch (problem) {
@@ -85,6 +85,23 @@ export async function press(region, user) {
   const tapped = { user, home: placeOf(answer.version), durability: answer.durability, at: Date.now() };
   know(region, { liked: { ...model.live[region].liked, [user]: answer.liked }, tapped });
   await look();
+}
+
+/** Gives the post a reaction, in place of the user's other one. */
+export async function react(region, user, reaction) {
+  const body = { reaction };
+  say({ curl: curl("POST", `${http(region)}/v1/posts/${id(model.post)}/likes`, { user, body }), cli: null });
+  await tap(region, model.post, user, true, body);
+  know(region, { liked: { ...model.live[region].liked, [user]: true } });
+}
+
+export const comment = (region, user, text) => onComments(region, "POST", "", { user, body: { text } });
+export const uncomment = (region, user, commentId) => onComments(region, "DELETE", "/" + commentId, { user });
+
+function onComments(region, method, rest, options) {
+  const path = `/v1/posts/${id(model.post)}/comments${rest}`;
+  say({ curl: curl(method, http(region) + path, options), cli: null });
+  return node[region].call(method, path, options);
 }
 
 /** Puts a fault on the links from a place to some regions. Without a fault, heals both ends of these links. */

@@ -5,6 +5,7 @@ import { start } from "./look.js";
 import { changed, choose, model, onChange } from "./state.js";
 import { makeExplain, showExplain } from "./explain.js";
 import { makeColumns, showColumns } from "./columns.js";
+import { makeComments, showComments } from "./comments.js";
 import { makeRain, showRain } from "./rain.js";
 import { makeScenarios } from "./scenarios.js";
 import { makeStage, showStage } from "./stage.js";
@@ -52,6 +53,7 @@ export async function begin() {
       scenarios: { title: "Scenarios", body: makeScenarios() },
       explain: { title: "Explain", body: makeExplain() },
       rain: { title: "Rain", body: makeRain() },
+      comments: { title: "Comments", body: makeComments() },
       words: { title: "Words", body: makeWords() },
     },
     model.tab,
@@ -68,6 +70,7 @@ export async function begin() {
     showColumns(now);
     showTimeline();
     showRain();
+    showComments(now);
   });
   // Times on the page must advance even if no answer arrives.
   setInterval(changed, 1000);

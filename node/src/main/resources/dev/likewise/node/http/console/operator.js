@@ -3,10 +3,11 @@ import { clock, disks, fill, h, lasted, number, plural, table, text } from "./do
 import { makeHealth } from "./health.js";
 import { makeHot } from "./hot.js";
 import { Metrics } from "./metrics.js";
-import { id, Problem, reach, token } from "./net.js";
+import { id, Problem, reach } from "./net.js";
 import { makeReplication } from "./replication.js";
 import { linkedTo, makeMembers, stateOf } from "./retire.js";
 import { tabs } from "./tabs.js";
+import { allowed } from "./token.js";
 
 const LOOK_MS = 1000;
 const METRICS_MS = 5000;
@@ -19,7 +20,7 @@ const known = { health: null, status: null, down: null };
 
 /** Starts to show the node that served this page. */
 export async function begin() {
-  if (!(await allowed())) return;
+  if (!(await allowed(node))) return;
   const { settings } = await node.get("/v1/admin/config");
   const facts = makeFacts();
   const replication = makeReplication();
@@ -56,33 +57,6 @@ export async function begin() {
     hot.show(known.top, metrics);
     members.show(known.members, known.status.replica, known.peers);
   });
-}
-
-/** Checks that the page may use the port. Asks the user for the token if the port needs one. */
-async function allowed() {
-  try {
-    await node.get("/v1/admin/health");
-    return true;
-  } catch (problem) {
-    if (problem.status !== 401) throw problem;
-  }
-  const input = h("input", { type: "password", id: "token", autocomplete: "current-password" });
-  const form = h(
-    "form",
-    { className: "sorry", onsubmit: (event) => {
-      event.preventDefault();
-      token.set(input.value.trim());
-      location.reload();
-    } },
-    h("label", { htmlFor: "token", text: "This admin port needs a token" }),
-    input,
-    token.get() ? h("p", { className: "bad", role: "alert", text: "The node refused the last token." }) : null,
-    h("p", { className: "muted", text: "It is in the file that the setting admin-token-file names. Only this tab keeps it." }),
-    h("button", { className: "strong", text: "Enter" }),
-  );
-  document.body.append(form);
-  input.focus();
-  return false;
 }
 
 /** Repeats a task while the page is visible. The verdict says so if the node does not answer. */
@@ -128,7 +102,7 @@ async function measure() {
 
 function makeBar(settings) {
   const insecure = settings.insecure === "true" ? h("span", { className: "badge bad", text: "insecure" }) : null;
-  return h("header", { className: "top" }, h("h1", { text: "Likewise" }), h("span", { className: "muted push", text: "cluster " + settings.cluster }), insecure, h("a", { href: "/console/runbooks", target: "_blank", text: "Runbooks" }));
+  return h("header", { className: "top" }, h("h1", { text: "Likewise" }), h("span", { className: "muted push", text: "cluster " + settings.cluster }), insecure, h("a", { href: "/moderation", text: "Moderation" }), h("a", { href: "/console/runbooks", target: "_blank", text: "Runbooks" }));
 }
 
 function makeFacts() {

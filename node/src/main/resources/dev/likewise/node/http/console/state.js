@@ -109,7 +109,7 @@ function forgetPost() {
   model.history = [];
   model.events = [];
   model.frozen = null;
-  for (const name of allNodes()) know(name, { vector: null, moves: [], liked: {}, members: null, audit: null, tapped: null });
+  for (const name of allNodes()) know(name, { vector: null, moves: [], liked: {}, members: null, audit: null, tapped: null, talk: null });
 }
 
 /** Stores a node's new answers in place of the old ones. */

@@ -1,0 +1,292 @@
+// One comment of `<comment-list>`, with its buttons and its replies.
+
+import { arrange, h, icon, Switch, write } from './parts.js';
+import { makeForm, Refusal } from './writing.js';
+
+export const TEXT_BYTES = 10_000;
+const REASON_BYTES = 200;
+const REPLIES_FIRST = 3;
+const REPLIES_MORE = 20;
+const HEART = 'M12 21 3.8 12.6A5.5 5.5 0 0 1 12 5.3a5.5 5.5 0 0 1 8.2 7.3Z';
+
+/** The elements stay for the comment's whole life, so that a new answer disturbs no focus and no open form. */
+export class Comment {
+  /** As a node sent it. */
+  data;
+  element;
+  #list;
+  #top; // the comment whose reply this is, or null
+  #parts;
+  #buttons;
+  #like;
+  #form = null; // {element, opener}
+  #isBusy = false;
+  #isReported = false;
+  #replies = new Map(); // by id
+  #cursor; // of the next replies; undefined before the first, null after the last
+  #isReading = false;
+
+  constructor(list, data, top = null) {
+    this.#list = list;
+    this.#top = top;
+    this.data = data;
+    const part = (tag, name, more) => h(tag, { part: name, ...more });
+    const p = this.#parts = {
+      name: part('bdi', 'name', { id: list.newName() }),
+      author: part('span', 'badge'),
+      pinned: part('span', 'badge'),
+      time: part('time', 'time'),
+      mention: part('bdi', 'mention'),
+      words: h('span'),
+      text: part('p', 'text', { dir: 'auto', id: list.newName() }),
+      status: part('p', 'status', { id: list.newName() }),
+      note: part('p', 'note', { role: 'status' }),
+      footer: h('footer'),
+      replies: h('ol', { role: 'list' }),
+      more: h('button', { type: 'button', onclick: () => this.#readReplies(true) }),
+    };
+    p.text.append(p.mention, p.words);
+    p.header = h('header', {}, p.name, p.author, p.pinned, p.time);
+    const names = { 'aria-labelledby': p.name.id, 'aria-describedby': `${p.text.id} ${p.status.id}` };
+    p.article = h('article', { tabindex: -1, ...names }, p.header, p.text, p.status, p.footer, p.note);
+    p.thread = h('div', { part: 'replies' }, p.replies, p.more);
+    this.element = h('li', { part: 'comment', 'data-id': data.id }, p.article, p.thread);
+    // A screen reader says whose comment a button belongs to.
+    const button = (action, onclick) => h('button', { type: 'button', part: `action ${action}`, 'aria-describedby': p.name.id, onclick });
+    this.#buttons = {
+      like: button('like', () => this.#like.set(!this.#isLiked())),
+      reply: button('reply', () => this.#reply()),
+      approve: button('approve', () => this.#act(() => this.#approve())),
+      pin: button('pin', () => this.#act(() => this.#pin())),
+      edit: button('edit', () => this.#edit()),
+      delete: button('delete', () => this.#delete()),
+      report: button('report', () => this.#report()),
+    };
+    this.#buttons.like.append(icon(HEART), h('span'));
+    this.#like = new Switch(list.inner, list.post, `/v1/posts/${encodeURIComponent(list.post)}/${this.#path}/like`, {
+      answered: ({ current, liked, count }) => Object.assign(this.data, { liked: current ?? liked, likes: count }),
+      refused: (problem) => this.#say(list.refused(new Refusal(problem)), true),
+      changed: () => {
+        if (this.#like.tap?.attempts > 0) this.#say(list.words.delayed);
+        else if (this.#like.tap || p.note.textContent === list.words.delayed) this.#say('');
+        list.touched();
+        this.draw();
+      },
+    });
+    this.draw();
+  }
+
+  get #path() {
+    return `comments/${this.data.id}`;
+  }
+
+  #isLiked() {
+    return this.#like.tap?.liked ?? this.data.liked === true;
+  }
+
+  /** Whether the user is in the middle of something here. */
+  get isInUse() {
+    return this.#form !== null || [...this.#replies.values()].some((reply) => reply.isInUse);
+  }
+
+  focus() {
+    this.#parts.article.focus();
+  }
+
+  /** Takes a newer answer of a node. */
+  take(data) {
+    if (data.replies > this.data.replies && this.#cursor === null) this.#cursor = undefined;
+    // While a like is on its way, a read may or may not include it.
+    this.data = this.#like.tap ? { ...data, liked: this.data.liked, likes: this.data.likes } : data;
+    this.draw();
+  }
+
+  draw() {
+    const { data } = this;
+    const { words, user, postAuthor, inner } = this.#list;
+    const p = this.#parts;
+    const isGone = data.status === 'deleted';
+    const [isVisible, isOwn, isHost] = [data.status === 'visible', user !== null && data.author === user, user !== null && postAuthor === user];
+    const show = (element, text) => {
+      write(element, text || '');
+      element.hidden = !text;
+    };
+    p.header.hidden = isGone;
+    write(p.name, isGone ? '' : this.#list.nameOf(data.author));
+    show(p.author, data.author === postAuthor && words.author);
+    show(p.pinned, data.pinned && words.pinned);
+    write(p.time, words.time(Date.parse(data.at), this.#list.requests.now()) + (data.edited_at ? ` · ${words.edited}` : ''));
+    p.time.dateTime = data.at;
+    show(p.mention, data.mention && `@${this.#list.nameOf(data.mention)}`);
+    write(p.words, (data.mention ? ' ' : '') + (data.text ?? ''));
+    p.text.hidden = isGone || this.#form?.opener === this.#buttons.edit;
+    show(p.status, isGone ? words.gone : !isVisible && (isOwn ? words.onlyYou : words.toApprove));
+
+    const isLiked = this.#isLiked();
+    const likes = data.likes === undefined ? null : Math.max(0, data.likes + Number(isLiked) - Number(data.liked === true));
+    const display = likes === null ? '' : inner.displayForm(likes);
+    const { like, ...others } = this.#buttons;
+    like.setAttribute('aria-pressed', isLiked);
+    like.setAttribute('aria-label', words.like(likes, display));
+    show(like.lastChild, likes > 0 && display);
+    for (const [name, button] of Object.entries(others)) write(button, words[name === 'pin' && data.pinned ? 'unpin' : name]);
+    const offered = {
+      like: isVisible,
+      reply: isVisible && this.#list.mayWrite,
+      approve: isHost && data.status === 'restricted',
+      pin: isHost && isVisible && !this.#top,
+      edit: isOwn && !isGone,
+      delete: (isOwn || isHost) && !isGone,
+      report: user !== null && !isOwn && isVisible && !this.#isReported,
+    };
+    arrange(p.footer, Object.keys(offered).filter((name) => offered[name]).map((name) => this.#buttons[name]));
+
+    const replies = [...this.#replies.values()].sort((a, b) => (a.data.id < b.data.id ? -1 : 1));
+    arrange(p.replies, replies.map(({ element }) => element));
+    for (const reply of replies) reply.draw();
+    const unread = (data.replies ?? 0) - replies.filter((reply) => reply.data.status === 'visible').length;
+    const hasMore = this.#cursor === undefined ? unread > 0 : this.#cursor !== null;
+    show(p.more, hasMore && (replies.length > 0 ? words.moreReplies : words.replies(unread, inner.displayForm(unread))));
+    p.thread.hidden = !hasMore && replies.length === 0;
+  }
+
+  #say(text, isBad = false) {
+    write(this.#parts.note, text);
+    this.#parts.note.toggleAttribute('data-bad', isBad);
+  }
+
+  #call(method, path, options) {
+    return this.#list.changing(() => this.#list.requests.call(method, this.#path + path, options));
+  }
+
+  /** Runs what a button does, and says beside the comment if that fails. */
+  async #act(action) {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    this.#say('');
+    await action().catch((refusal) => this.#say(this.#list.refused(refusal), true));
+    this.#isBusy = false;
+  }
+
+  /** Opens a form below the comment, in place of another one. The draft of that one stays for its next opening. */
+  #open(name, options) {
+    const opener = this.#buttons[name];
+    this.#form?.element.remove();
+    this.#say('');
+    const close = () => {
+      const hadFocus = form.element.matches(':focus-within');
+      form.element.remove();
+      if (this.#form?.element === form.element) this.#form = null;
+      this.draw();
+      if (hadFocus) (opener.isConnected ? opener : this.#parts.article).focus();
+    };
+    const draft = this.#list.draft(`${name} ${this.data.id}`);
+    draft.text ??= options.text;
+    const submit = async (text, delayed) => {
+      await options.submit(text, delayed, draft);
+      close();
+    };
+    const form = makeForm(this.#list, { bytesMax: TEXT_BYTES, ...options, draft, submit, cancel: close });
+    this.#form = { element: form.element, opener };
+    this.#parts.footer[name === 'edit' ? 'before' : 'after'](form.element);
+    this.draw();
+    form.focus();
+  }
+
+  #reply() {
+    const { words, requests } = this.#list;
+    const top = this.#top ?? this;
+    if (top.#cursor === undefined && top.#replies.size === 0) top.#readReplies(false);
+    const submit = async (text, delayed, draft) => {
+      const reply = await this.#list.changing(() => requests.add(draft, text, this.data.id, delayed));
+      if (reply.status === 'visible' && !top.#replies.has(reply.id)) top.data.replies += 1;
+      this.#list.show(top.#addReply(reply), () => top.draw(), this.#form?.element);
+    };
+    this.#open('reply', { label: words.replyTo(this.#list.nameOf(this.data.author)), action: words.reply, submit });
+  }
+
+  #addReply(data) {
+    if (this.#replies.has(data.id)) this.#replies.get(data.id).take(data);
+    else this.#replies.set(data.id, new Comment(this.#list, data, this));
+    return this.#replies.get(data.id);
+  }
+
+  async #readReplies(movesFocus) {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    const query = new URLSearchParams({ limit: this.#replies.size === 0 ? REPLIES_FIRST : REPLIES_MORE });
+    if (this.#cursor) query.set('cursor', this.#cursor);
+    try {
+      const page = await this.#list.requests.call('GET', `${this.#path}/replies?${query}`, { expects: 'comments' });
+      const first = page.comments.find(({ id }) => !this.#replies.has(id));
+      const hadFocus = movesFocus && this.#parts.more.matches(':focus');
+      for (const reply of page.comments) this.#addReply(reply);
+      this.#cursor = page.next_cursor;
+      this.#say('');
+      this.draw();
+      if (hadFocus) (this.#replies.get(first?.id) ?? this).focus();
+    } catch (refusal) {
+      this.#say(this.#list.refused(refusal), true);
+    }
+    this.#isReading = false;
+  }
+
+  /** Takes this comment after the user has changed it. The counts follow its status. */
+  #changed(data) {
+    const step = Number(data.status === 'visible') - Number(this.data.status === 'visible');
+    this.take({ ...data, pinned: this.data.pinned && data.status === 'visible' });
+    if (!this.#top) return this.#list.counted(step);
+    this.#top.data.replies += step;
+    return this.#top.draw();
+  }
+
+  #edit() {
+    const { words } = this.#list;
+    const submit = async (text, delayed) => {
+      if (text !== this.data.text) this.#changed(await this.#call('PATCH', '', { body: { text }, expects: 'id', delayed }));
+      this.#list.announce(this.data.status === 'visible' ? words.saved : words.onlyYou);
+    };
+    this.#open('edit', { label: words.editing, action: words.save, text: this.data.text, submit });
+  }
+
+  #delete() {
+    const { words } = this.#list;
+    const submit = async (_, delayed) => {
+      await this.#call('DELETE', '', { delayed });
+      const { id, at, replies } = this.data;
+      this.#changed({ id, at, replies, status: 'deleted' });
+      this.#list.announce(words.deleted);
+      if (replies > 0 && this.#list.keepsMarkers) return;
+      if (!this.#top) return this.#list.remove(this);
+      if (this.element.matches(':focus-within')) this.#top.focus();
+      this.#top.#replies.delete(id);
+      this.#top.draw();
+    };
+    this.#open('delete', { question: words.deleting, action: words.delete, submit });
+  }
+
+  #report() {
+    const { words } = this.#list;
+    const submit = async (reason, delayed) => {
+      await this.#call('POST', '/reports', { body: reason ? { reason: reason.replace(/\s+/g, ' ') } : {}, delayed });
+      this.#isReported = true;
+      this.#say(words.reported);
+    };
+    this.#open('report', { label: words.reporting, action: words.report, bytesMax: REASON_BYTES, isOptional: true, submit });
+  }
+
+  /** The comment keeps its place until the next read, so that it does not jump away from the user. */
+  async #pin() {
+    const pinned = !this.data.pinned;
+    await this.#call(pinned ? 'PUT' : 'DELETE', '/pin');
+    this.take({ ...this.data, pinned });
+    this.#list.announce(pinned ? this.#list.words.pinned : this.#list.words.saved);
+  }
+
+  async #approve() {
+    const data = await this.#call('PUT', '/status', { body: { status: 'visible' }, expects: 'id' });
+    if (this.#buttons.approve.matches(':focus')) this.focus();
+    this.#changed(data);
+    this.#list.announce(this.#list.words.approved);
+  }
+}

@@ -1,0 +1,246 @@
+// The reactions of `<like-button reactions>`: a button for each reaction that somebody has, and a menu with all of them.
+// likewise.js loads this module when such a button appears.
+
+import { arrange, fire, h, icon, innerOf, pause, sheetOf, Switch, write } from './parts.js';
+
+const WORDS = {
+  group: () => 'Reactions',
+  choose: () => 'Choose a reaction',
+  /** `count` is null if it is hidden. */
+  reaction: (name, count, display) => (count === null ? name : `${name}, ${display} ${count === 1 ? 'person' : 'people'}`),
+};
+
+const STYLE = `
+[hidden] { display: none !important }
+:host { align-items: center; row-gap: .4em }
+.chips { display: contents }
+[part=reactions] { display: inline-flex; flex-wrap: wrap; gap: .35em }
+[part~=reaction], [part=choose] {
+  box-sizing: border-box; align-items: center; min-height: 2.1em; padding: 0 .7em; border-radius: 2em;
+  border: 1px solid color-mix(in srgb, currentColor 25%, transparent); font-variant-numeric: tabular-nums }
+[part~=reaction] span:empty { display: none }
+[part~=reaction]:hover, [part=choose]:hover { border-color: currentColor }
+[part~=mine], [aria-checked=true] {
+  border-color: var(--likewise-color, #e0245e); box-shadow: inset 0 0 0 1px var(--likewise-color, #e0245e); font-weight: 600;
+  background: color-mix(in srgb, var(--likewise-color, #e0245e) 12%, transparent) }
+[part=choose] svg { stroke-width: 1.7; stroke-linecap: round }
+[part=menu] {
+  position: absolute; inset: auto; margin: 0; box-sizing: border-box; width: max-content; max-width: min(22em, 100vw - 16px);
+  padding: .3em; border: 1px solid color-mix(in srgb, CanvasText 25%, Canvas); border-radius: 1.4em; box-shadow: 0 4px 20px #0003 }
+[part=menu]:popover-open { display: flex; flex-wrap: wrap; gap: .1em }
+[part=menu] button { box-sizing: border-box; align-items: center; justify-content: center; min-width: 2.1em; min-height: 2.1em; padding: 0 .3em; border-radius: 2em; font-size: 1.25em }
+[part=menu] button:hover { background: color-mix(in srgb, CanvasText 12%, Canvas) }
+[part=menu] button:focus-visible { outline-offset: -2px }
+@media (forced-colors: active) { [part~=mine], [aria-checked=true] { border: 3px solid Highlight } }`;
+
+const SMILE = 'M20.8 10A9 9 0 1 1 14 3.2M8 14.5a5 5 0 0 0 8 0M9 9.5v1m6-1v1M19.5 1.5v6m-3-3h6';
+const EDGE = 8; // pixels between the menu and the window's edge
+
+let sheet;
+const namesByClient = new WeakMap();
+
+/** The names of the reactions, read once for each client. Null if the node has none: it is of an older version. */
+function namesOf(client) {
+  const inner = innerOf(client);
+  const read = async () => {
+    const init = { asUser: false, isAnswer: ({ reactions }) => Array.isArray(reactions) };
+    for (let attempt = 1; !inner.isClosed(); attempt += 1) {
+      const answer = await inner.ask('GET', '/v1/reactions', init).catch(() => null);
+      if (answer && !inner.isTransient(answer)) return answer.body.reactions ?? null;
+      await pause(inner, inner.waitMs(attempt));
+    }
+    return null;
+  };
+  if (!namesByClient.has(client)) namesByClient.set(client, read());
+  return namesByClient.get(client);
+}
+
+/** The reactions of one post as its user sees them: the node's last answer, and the taps that are on their way. */
+class Reactions {
+  #client;
+  #post;
+  #names;
+  #switches = new Map(); // by name, if a user may have several
+  /** Why the last of several reactions was taken back. */
+  error = null;
+
+  constructor(client, post, names) {
+    this.#client = client;
+    this.#post = post;
+    this.#names = names;
+  }
+
+  static #byPost = new WeakMap();
+
+  /** All buttons of a post share one, so that they agree. */
+  static of(client, id, names) {
+    const post = innerOf(client).want(id, 'reactions');
+    if (!Reactions.#byPost.has(post)) Reactions.#byPost.set(post, new Reactions(client, post, names));
+    return Reactions.#byPost.get(post);
+  }
+
+  get isKnown() {
+    return this.#post.hidden || this.#post.more.reactions !== undefined;
+  }
+
+  get isSeveral() {
+    return this.#post.more.several_reactions === true;
+  }
+
+  get isDelayed() {
+    return [...this.#switches.values()].some(({ tap }) => tap?.attempts > 0);
+  }
+
+  isMine(name) {
+    const { tap, mine } = this.#post;
+    if (this.isSeveral) return this.#switches.get(name)?.tap?.liked ?? mine.includes(name);
+    return tap ? tap.liked && name === (tap.reaction ?? mine[0] ?? this.#names[0]) : mine.includes(name);
+  }
+
+  /** Null if the counts are hidden. */
+  count(name) {
+    const { hidden, more, mine } = this.#post;
+    if (hidden) return null;
+    // While one of several is on its way, a new count may or may not include it. So the count from before stays.
+    const counts = this.#switches.get(name)?.tap ? this.#switches.get(name).before : more.reactions;
+    const own = Number(this.isMine(name));
+    return Math.max(own, (Object.hasOwn(counts ?? {}, name) ? counts[name] : 0) + own - Number(mine.includes(name)));
+  }
+
+  /** Calls `refused` with the problem if the tap is taken back. */
+  async toggle(name, refused) {
+    const on = !this.isMine(name);
+    const { id, more } = this.#post;
+    this.error = null;
+    if (this.isSeveral) {
+      if (!this.#switches.has(name)) this.#switches.set(name, this.#switchOf(name));
+      const one = this.#switches.get(name);
+      if (!one.tap) one.before = more.reactions;
+      one.refused = refused;
+      one.set(on);
+      return;
+    }
+    const { error } = await (on ? this.#client.like(id, name) : this.#client.unlike(id));
+    if (error) refused(error);
+  }
+
+  #switchOf(name) {
+    const post = this.#post;
+    const path = `/v1/posts/${encodeURIComponent(post.id)}/reactions/${encodeURIComponent(name)}`;
+    const one = new Switch(innerOf(this.#client), post.id, path, {
+      isAnswer: ({ mine }) => Array.isArray(mine),
+      answered: ({ reactions, mine }) => {
+        // Reads that began before this answer are stale.
+        post.answers += 1;
+        post.epoch += 1;
+        // Answers for other reactions may overtake this one, so it speaks only for its own.
+        post.mine = [...post.mine.filter((other) => other !== name), ...mine.filter((own) => own === name)];
+        one.before = post.more.reactions = { ...post.more.reactions, [name]: reactions?.[name] ?? 0 };
+      },
+      refused: (problem) => {
+        this.error = problem;
+        one.refused(problem);
+      },
+      changed: () => post.emit(),
+    });
+    return one;
+  }
+}
+
+/** A button that opens a menu with all reactions. The menu is a popover, so that no box around the button cuts it. */
+function makeMenu(names, label, pick) {
+  const items = names.map((name) => h('button', { type: 'button', tabindex: -1, onclick: () => { close(); pick(name); } }, name));
+  const menu = h('div', { part: 'menu', role: 'menu', popover: 'auto', 'aria-label': label }, ...items);
+  const opener = h('button', { part: 'choose', type: 'button', 'aria-haspopup': 'menu', 'aria-expanded': false, 'aria-label': label, title: label }, icon(SMILE));
+  const isOpen = () => menu.matches(':popover-open');
+  function open() {
+    menu.showPopover({ source: opener });
+    const [from, { width, height }] = [opener, menu].map((element) => element.getBoundingClientRect());
+    const left = Math.max(EDGE, Math.min(from.left, document.documentElement.clientWidth - width - EDGE));
+    const top = from.bottom + height + EDGE > innerHeight ? from.top - height - EDGE / 2 : from.bottom + EDGE / 2;
+    Object.assign(menu.style, { left: `${left + scrollX}px`, top: `${top + scrollY}px` });
+    (items.find((item) => item.ariaChecked === 'true') ?? items[0]).focus();
+  }
+  function close() {
+    opener.focus();
+    menu.hidePopover();
+  }
+  opener.popoverTargetElement = menu; // so a click on it does not count as a click outside
+  opener.addEventListener('click', (event) => {
+    event.preventDefault();
+    if (isOpen()) close();
+    else open();
+  });
+  menu.addEventListener('beforetoggle', ({ newState }) => opener.setAttribute('aria-expanded', newState === 'open'));
+  menu.addEventListener('keydown', (event) => {
+    const at = items.indexOf(event.target);
+    const right = getComputedStyle(menu).direction === 'rtl' ? -1 : 1;
+    const next = { ArrowRight: at + right, ArrowLeft: at - right, ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[event.key];
+    if (next !== undefined) items.at(next % items.length).focus();
+    else if (event.key === 'Escape' || event.key === 'Tab') close();
+    else return;
+    if (event.key !== 'Tab') event.preventDefault(); // Tab goes on from the opener
+  });
+  return { opener, menu, items };
+}
+
+function show(element, id, client, options, say, names) {
+  const root = element.shadowRoot;
+  const words = { ...WORDS, ...options.reactionWords };
+  const reactions = Reactions.of(client, id, names);
+  const heart = root.querySelector('[part=button]');
+  const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-refused', problem));
+  const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, h('span', {}, name), h('span')));
+  const { opener, menu, items } = makeMenu(names, words.choose(), toggle);
+  const row = h('span', { class: 'chips' });
+  const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? words.group() }, row, opener, menu);
+  const note = h('span', { part: 'note', role: 'status' });
+  sheet ??= sheetOf(STYLE);
+  if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+  heart.after(group);
+  root.append(note);
+
+  const draw = (state) => {
+    const { isKnown, isSeveral, error, isDelayed } = reactions;
+    names.forEach((name, i) => {
+      const [count, isMine] = [reactions.count(name), reactions.isMine(name)];
+      const display = count === null ? '' : innerOf(client).displayForm(count);
+      chips[i].setAttribute('part', isMine ? 'reaction mine' : 'reaction');
+      chips[i].setAttribute('aria-pressed', isMine);
+      chips[i].setAttribute('aria-label', words.reaction(name, count, display));
+      write(chips[i].lastChild, count ? display : '');
+      items[i].setAttribute('role', isSeveral ? 'menuitemcheckbox' : 'menuitemradio');
+      items[i].setAttribute('aria-checked', isMine);
+    });
+    // The first reaction is the plain like, so it takes the heart's place. A button with the focus never goes away.
+    const isShown = (name, i) => (i === 0 && !isSeveral) || reactions.count(name) > 0 || reactions.isMine(name) || chips[i] === root.activeElement;
+    arrange(row, chips.filter((_, i) => isShown(names[i], i)));
+    group.hidden = !isKnown;
+    const isReplaced = isKnown && !isSeveral;
+    if (isReplaced && root.activeElement === heart) chips[0].focus();
+    heart.hidden = isReplaced;
+    write(note, say('note', { ...state, error, delayed: isDelayed }));
+  };
+  // Later, because the focus is nowhere during this event.
+  row.addEventListener('focusout', () => setTimeout(() => group.isConnected && draw(client.state(id))));
+  const stop = client.watch(id, draw);
+  return () => {
+    stop();
+    group.remove();
+    note.remove();
+    heart.hidden = false;
+  };
+}
+
+/** Adds the reactions to a like button, until the returned function is called. `say` gives the button's texts. */
+export function attach(element, post, client, options, say) {
+  let stop = null;
+  let isOn = true;
+  namesOf(client).then((names) => {
+    if (isOn && names?.length > 0) stop = show(element, post, client, options, say, names);
+  });
+  return () => {
+    isOn = false;
+    stop?.();
+  };
+}

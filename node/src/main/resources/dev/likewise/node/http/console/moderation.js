@@ -1,0 +1,110 @@
+// The page for moderators on a node's admin port: the comments that wait for a verdict, oldest first.
+import { h, plural, text } from "./dom.js";
+import { id, reach } from "./net.js";
+import { allowed } from "./token.js";
+
+const PAGE = 20;
+const EMPTY_LOOK_MS = 5000;
+const WHY = { pending: "held by the filter", filtered: "hidden words", restricted: "restricted" };
+const DONE = { visible: "Approved", filtered: "Filtered", deleted: "Deleted" };
+
+const node = reach("");
+const heading = h("h2", { className: "headline", tabIndex: -1, text: "Comments to review" });
+const list = h("ol");
+const empty = h(
+  "section",
+  { className: "empty", hidden: true },
+  h("h3", { text: "Nothing waits for a verdict" }),
+  h("p", { className: "muted", text: "Reported comments, and those that the filter or hidden words hold back, appear here by themselves." }),
+);
+const trouble = h("p", { className: "bad", role: "alert" });
+const said = h("p", { className: "unseen", role: "status" });
+const more = h("button", { type: "button", hidden: true, onclick: () => read() });
+/** Where the next page begins; null for the start of the queue. */
+let cursor = null;
+let reading = false;
+let timer;
+
+export async function begin() {
+  document.title = "Moderation \u00b7 Likewise";
+  if (!(await allowed(node))) return;
+  const bar = h("header", { className: "top" }, h("h1", { text: "Likewise" }), h("span", { className: "muted push", text: "Moderation" }), h("a", { href: "/", text: "Health" }));
+  const help = h("p", { className: "muted", text: "Oldest first. Approve shows a comment to everybody, Filter only to its author. Delete removes it for ever." });
+  document.body.append(bar, h("main", { className: "queue" }, h("div", {}, heading, help), list, empty, trouble, more, said));
+  await read();
+}
+
+async function read() {
+  if (reading) return;
+  reading = true;
+  clearTimeout(timer);
+  const hadFocus = document.activeElement === more;
+  try {
+    let fresh;
+    // A page may be empty although the queue goes on.
+    do {
+      const page = await node.get(`/v1/admin/comments/queue?limit=${PAGE}${cursor ? "&cursor=" + id(cursor) : ""}`);
+      fresh = page.comments.filter((comment) => ![...list.children].some((item) => item.dataset.id === comment.id)).map(itemOf);
+      cursor = page.next_cursor;
+    } while (cursor && fresh.length === 0);
+    list.append(...fresh);
+    text(trouble, "");
+    if (hadFocus) (fresh[0]?.firstChild ?? heading).focus();
+  } catch (problem) {
+    // The token was replaced. The page asks for the new one when it starts.
+    if (problem.status === 401) location.reload();
+    text(trouble, "The queue cannot be read: " + problem.message);
+  }
+  reading = false;
+  const failed = trouble.textContent !== "";
+  text(more, failed ? "Try again" : "Show more");
+  more.hidden = !failed && !cursor;
+  empty.hidden = failed || list.children.length > 0;
+  if (list.children.length === 0) timer = setTimeout(read, EMPTY_LOOK_MS);
+}
+
+function itemOf(comment) {
+  const item = h("li", { "data-id": comment.id });
+  const note = h("p", { className: "bad", role: "alert" });
+  const button = (name, onclick, className = "") => h("button", { type: "button", className, text: name, onclick });
+  let busy = false;
+  const judge = async (status) => {
+    if (busy) return;
+    busy = true;
+    try {
+      await node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status });
+      done(item, `${DONE[status]}: the comment of ${comment.author}.`);
+    } catch (problem) {
+      if (problem.status === 404) done(item, `The comment of ${comment.author} was deleted meanwhile.`);
+      else text(note, "Not saved: " + problem.message);
+    }
+    busy = false;
+  };
+  // A deletion is for ever, so it takes two presses. The focus goes to the harmless button.
+  const ask = (asking) => {
+    choices.hidden = asking;
+    question.hidden = !asking;
+    (asking ? question : choices).lastChild.focus();
+  };
+  const choices = h("div", { className: "row" }, button("Approve", () => judge("visible"), "strong"), button("Filter", () => judge("filtered")), button("Delete", () => ask(true), "bad"));
+  const question = h("div", { className: "row", hidden: true }, button("Delete for ever", () => judge("deleted"), "bad"), button("Keep", () => ask(false)));
+  const when = h("time", { dateTime: comment.at, text: new Date(comment.at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" }) });
+  const about = h("p", { className: "about" }, h("bdi", { text: comment.author }), h("span", { className: "muted" }, comment.parent ? " replied under " : " on ", h("bdi", { text: comment.post }), " \u00b7 ", when));
+  const badges = [
+    WHY[comment.status] ? h("span", { className: "badge", text: WHY[comment.status] }) : null,
+    comment.reports ? h("span", { className: "badge bad", text: plural(comment.reports, "report") }) : null,
+  ];
+  const reasons = comment.reasons?.length ? h("ul", { ariaLabel: "Reasons of the reports" }, ...comment.reasons.map((reason) => h("li", { dir: "auto", text: reason }))) : null;
+  const card = h("section", { tabIndex: -1, ariaLabel: "Comment of " + comment.author }, h("div", { className: "row" }, about, ...badges), h("blockquote", { dir: "auto", text: comment.text }), reasons, choices, question, note);
+  item.append(card);
+  return item;
+}
+
+/** The focus goes to the next comment, not to its button, so that a key pressed twice judges nothing unread. */
+function done(item, words) {
+  const next = item.nextElementSibling ?? item.previousElementSibling;
+  if (item.contains(document.activeElement)) (next?.firstChild ?? heading).focus();
+  item.remove();
+  text(said, words);
+  if (list.children.length === 0) read();
+}

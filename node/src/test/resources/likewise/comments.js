@@ -1,0 +1,128 @@
+// `<comment-list>` when nodes fail or refuse. CommentsPageTest has the good days, with real nodes.
+
+import { defineCommentList } from 'likewise';
+import { answer, cut, equal, eventually, ok, placed, problem, sockets, world } from './fakes.js';
+
+const NODES_TIME = Date.parse('2030-01-01T00:00:00Z'); // far from the page's clock
+const isAdd = ({ method, path }) => method === 'POST' && path.endsWith('/comments');
+const isPage = ({ method, path }) => method === 'GET' && path.endsWith('/comments');
+const commentOf = (id, text, more) => ({ id, text, author: 'u1', at: '2030-01-01T00:00:00Z', status: 'visible', likes: 0, replies: 0, ...more });
+
+/** A list for p1, with a node that takes each id once. */
+async function listing({ comments = [], cursor = null, before = () => {}, ...options } = {}) {
+  const made = world({ pollMs: 6e6, livePollMs: 6e6, ...options });
+  const node = { isCutAfterWriting: false };
+  before(made.net);
+  const serve = ({ method, path, body }) => {
+    const said = (json) => answer(200, structuredClone(json), { Date: new Date(NODES_TIME).toUTCString() });
+    if (path === '/v1/me/settings') return said({ user: 'u1' });
+    if (path.endsWith('settings')) return said({ comments: 'on' });
+    if (isPage({ method, path })) return said({ count: comments.length, comments, next_cursor: cursor });
+    if (method === 'PATCH') return said(Object.assign(comments.find(({ id }) => path.endsWith(id)), JSON.parse(body)));
+    if (!isAdd({ method, path })) return undefined;
+    const { id, text } = JSON.parse(body);
+    if (!comments.some((other) => other.id === id)) comments.unshift(commentOf(id, text));
+    return node.isCutAfterWriting ? cut() : said(comments.find((other) => other.id === id));
+  };
+  made.net.rules.push((request) => node.first?.(request) ?? serve(request));
+  const element = placed(defineCommentList, made.client, { post: 'p1' });
+  const one = (part) => element.shadowRoot?.querySelector(`[part~=${part}]`);
+  const texts = () => [...element.shadowRoot.querySelectorAll('[part=text]')].map((text) => text.textContent);
+  await eventually(made.clock, () => one('form')?.hidden === false);
+  const send = async (text) => {
+    one('field').value = text;
+    one('field').dispatchEvent(new Event('input'));
+    one('send').click();
+    await made.clock.advance(20_000);
+  };
+  return { ...made, node, comments, element, one, texts, send };
+}
+
+export const tests = {
+  async 'an id is a UUID of version 7 by the clock of the nodes'() {
+    const { comments, send } = await listing();
+    await send('hello');
+    const [{ id }] = comments;
+    ok(/^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/.test(id), id);
+    ok(Math.abs(parseInt(id.replace('-', '').slice(0, 12), 16) - NODES_TIME) < 5_000, `the time of ${id}`);
+  },
+
+  async 'a draft without an answer stays, and is one comment even if its text changes'() {
+    const { net, node, comments, one, texts, send } = await listing();
+    node.isCutAfterWriting = true;
+    await send('helo');
+    equal([one('field').value, one('note').textContent], ['helo', 'No answer came. Please try again.']);
+    equal(net.requests.filter(isAdd).length, 4);
+    node.isCutAfterWriting = false;
+    await send('hello');
+    equal(comments.map(({ text }) => text), ['hello']);
+    equal([texts(), one('field').value, one('title').textContent], [['hello'], '', '1 comment']);
+    await send('hello');
+    equal(comments.length, 2, 'the next draft is another comment');
+  },
+
+  async 'each refusal has its own words, and keeps the draft'() {
+    const { net, node, one, send } = await listing();
+    for (const [refusal, words] of [
+      [problem(403, 'comments-closed'), 'You cannot comment on this post.'],
+      [problem(403, 'refused-by-filter'), 'This was not accepted. Please use other words.'],
+      [problem(401, 'unauthorized'), 'Please sign in, and try again.'],
+      [problem(429, 'too-many-requests', { 'Retry-After': '7' }), 'That was too fast. Try again in 7 seconds.'],
+    ]) {
+      node.first = (request) => (isAdd(request) ? refusal : undefined);
+      await send('mine');
+      equal([one('field').value, one('note').textContent], ['mine', words]);
+    }
+    equal(net.requests.filter(isAdd).length, 4, 'no refusal is retried');
+  },
+
+  async 'a text that is too long or empty is not sent'() {
+    const { net, one, send } = await listing();
+    await send(' \n');
+    await send('ä'.repeat(5_010));
+    equal([net.requests.filter(isAdd), one('note').textContent], [[], 'This is too long. Remove about 10 characters.']);
+  },
+
+  async 'a draft outlives a new client'() {
+    const { clock, again, element, one } = await listing();
+    one('field').value = 'half a thought';
+    one('field').dispatchEvent(new Event('input'));
+    defineCommentList(again(), { name: element.localName });
+    await eventually(clock, () => one('form')?.hidden === false);
+    equal(one('field').value, 'half a thought');
+  },
+
+  async 'a page that cannot be read says so, and is read again on a tap'() {
+    let isDown = true;
+    const before = (net) => net.rules.push((request) => (isDown && isPage(request) ? problem(503, 'not-readable') : undefined));
+    const { clock, element, texts } = await listing({ comments: [commentOf('a', 'one')], before });
+    ok(element.shadowRoot.textContent.includes('The comments could not be loaded.'), 'it says so');
+    isDown = false;
+    [...element.shadowRoot.querySelectorAll('button')].find((button) => button.textContent === 'Try again').click();
+    await clock.advance(100);
+    equal(texts(), ['one']);
+  },
+
+  async 'a short list takes new comments by itself, a long one only offers them'() {
+    for (const cursor of [null, 'next']) {
+      const { opened, FakeSocket } = sockets();
+      const { clock, client, comments, one, texts } = await listing({ comments: [commentOf('a', 'one')], cursor, sockets: true, WebSocket: FakeSocket });
+      client.focus('p1');
+      await eventually(clock, () => opened.length > 0);
+      opened[0].say({ type: 'hello', posts_max: 10 });
+      comments.unshift(commentOf('b', 'two'));
+      opened[0].say({ type: 'count', post: 'p1', count: 0, comment_count: 2 });
+      await clock.advance(3_000);
+      equal([one('title').textContent, texts(), one('more').hidden], ['2 comments', cursor ? ['one'] : ['two', 'one'], !cursor]);
+    }
+  },
+
+  async 'a refused like of a comment is taken back'() {
+    const { clock, node, one } = await listing({ comments: [commentOf('a', 'one', { likes: 2 })] });
+    node.first = ({ path }) => (path.endsWith('/like') ? problem(404, 'not-found') : undefined);
+    one('like').click();
+    equal(one('like').ariaLabel, 'Like, 3 likes');
+    await clock.advance(100);
+    equal([one('like').ariaLabel, one('comment').querySelector('[part=note]').textContent], ['Like, 2 likes', 'This comment is no longer there.']);
+  },
+};

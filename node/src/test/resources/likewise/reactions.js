@@ -1,0 +1,118 @@
+// `<like-button reactions>`: what it shows before a node has answered, and what it sends.
+
+import { defineLikeButton } from 'likewise';
+import { answer, cut, equal, eventually, isRead, isTap, ok, placed, problem, sockets, storage, world } from './fakes.js';
+
+const isSingle = ({ path }) => path.includes('/reactions/');
+
+/** A button for p1, which others have given 👍 twice and ❤️ once. */
+async function reacting(entry = {}, options = {}) {
+  const made = world({ pollMs: 6e6, livePollMs: 6e6, ...options });
+  const p1 = { count: 3, liked: false, reactions: { '👍': 2, '❤️': 1 }, mine: [], ...entry };
+  made.net.rules.push((request) => {
+    if (request.path === '/v1/reactions') return answer(200, { reactions: ['👍', '❤️', '😂'] });
+    if (isRead(request)) return answer(200, { posts: { p1: request.search.includes('with=reactions') ? p1 : { count: 3, liked: p1.liked } } });
+    return undefined;
+  });
+  const element = placed(defineLikeButton, made.client, { post: 'p1', reactions: '' });
+  const all = (selector) => [...element.shadowRoot.querySelectorAll(selector)];
+  const shown = () => all('[part~=reaction]').map((chip) => chip.textContent + (chip.ariaPressed === 'true' ? '*' : '')).join(' ');
+  await eventually(made.clock, () => all('[part=reactions]')[0]?.hidden === false);
+  const pick = (name) => {
+    all('[part=choose]')[0].click();
+    all('[part=menu] button').find((item) => item.textContent === name).click();
+  };
+  return { ...made, element, all, shown, pick };
+}
+
+export const tests = {
+  async 'a heart alone loads no other module and asks for no reactions'() {
+    const { clock, net, client } = world();
+    placed(defineLikeButton, client, { post: 'p1' });
+    await clock.advance(1_000);
+    equal(net.requests.map(({ path, search }) => path + search), ['/v1/likes:lookup']);
+    equal(performance.getEntriesByType('resource').filter(({ name }) => name.includes('/likewise/')), []);
+  },
+
+  async 'a change of the reaction shows at once, and is retried with its key'() {
+    const { clock, net, shown, pick } = await reacting({ liked: true, mine: ['❤️'] });
+    equal(shown(), '👍2 ❤️1*');
+    net.once(isTap, cut);
+    net.once(isTap, () => answer(200, { liked: true, count: 4, reactions: { '👍': 3, '😂': 1 }, mine: ['😂'] }));
+    pick('😂');
+    equal(shown(), '👍2 😂1*');
+    await clock.advance(2_000);
+    equal(net.taps.map(({ method, body }) => method + body), ['PUT{"reaction":"😂"}', 'PUT{"reaction":"😂"}']);
+    equal(net.taps[1].headers['Idempotency-Key'], net.taps[0].headers['Idempotency-Key']);
+    equal(shown(), '👍3 😂1*');
+  },
+
+  async 'a refused reaction is taken back, and the page hears of it'() {
+    const { clock, net, element, all, shown, pick } = await reacting({ liked: true, mine: ['❤️'] });
+    const heard = [];
+    element.addEventListener('likewise-refused', ({ detail }) => heard.push(detail.status));
+    net.once(isTap, () => problem(403, 'refused-by-filter'));
+    pick('👍');
+    equal(shown(), '👍3*');
+    await clock.advance(1_000);
+    equal([shown(), heard], ['👍2 ❤️1*', [403]]);
+    ok(all('[part=note]').some((note) => note.textContent.startsWith('Not counted')), 'a note');
+  },
+
+  async 'a tap on the own reaction takes it back'() {
+    const { clock, net, shown, pick } = await reacting({ liked: true, mine: ['❤️'] });
+    net.once(isTap, () => answer(200, { liked: false, count: 2, reactions: { '👍': 2 }, mine: [] }));
+    pick('❤️');
+    await clock.advance(1_000);
+    equal([shown(), net.taps[0].method], ['👍2', 'DELETE']);
+  },
+
+  async 'hidden counts show only the own reaction'() {
+    const { all, shown } = await reacting({ count: undefined, reactions: undefined, hidden: true, liked: true, mine: ['😂'] });
+    equal(shown(), '👍 😂*');
+    equal(all('[part~=mine]')[0].ariaLabel, '😂');
+  },
+
+  async 'several reactions are switched alone, one tap at a time, beside the heart'() {
+    const { clock, net, all, shown, pick } = await reacting({ several_reactions: true, mine: ['👍'] });
+    equal(all('[part=button]')[0].hidden, false);
+    let release;
+    net.once(isSingle, () => new Promise((resolve) => { release = resolve; }));
+    net.once(isSingle, cut);
+    net.once(isSingle, () => answer(200, { reactions: { '👍': 2, '❤️': 1 }, mine: ['👍'] }));
+    pick('❤️');
+    equal(shown(), '👍2* ❤️2*');
+    pick('❤️');
+    await clock.advance(1_000);
+    equal([shown(), net.requests.filter(isSingle).length], ['👍2* ❤️1', 1]);
+    release(answer(200, { reactions: { '👍': 2, '❤️': 2 }, mine: ['👍', '❤️'] }));
+    await clock.advance(2_000);
+    const sent = net.requests.filter(isSingle);
+    equal(sent.map(({ method }) => method), ['PUT', 'DELETE', 'DELETE']);
+    equal(sent[2].headers['Idempotency-Key'], sent[1].headers['Idempotency-Key']);
+    ok('Likewise-Tap-Age' in sent[2].headers, 'a retry has its age');
+    equal(shown(), '👍2* ❤️1');
+  },
+
+  async 'the socket is asked for reactions, and its counts are shown'() {
+    const { opened, FakeSocket } = sockets();
+    const { clock, client, shown } = await reacting({}, { sockets: true, WebSocket: FakeSocket });
+    client.focus('p1');
+    await eventually(clock, () => opened.length > 0);
+    opened[0].say({ type: 'hello', posts_max: 10 });
+    equal(opened[0].sent.at(-1).with, ['reactions']);
+    opened[0].say({ type: 'count', post: 'p1', count: 3, reactions: { '👍': 2, '😂': 1 } });
+    equal(shown(), '👍2 😂1');
+  },
+
+  async 'a kept tap has its reaction on the next page'() {
+    const { clock, net, client, again } = world({ keepTaps: true, storage: storage() });
+    net.once(isTap, cut);
+    client.like('p1', '😂');
+    client.close();
+    await clock.advance(0);
+    again();
+    await clock.advance(1_000);
+    equal(net.taps.map(({ body }) => body), ['{"reaction":"😂"}', '{"reaction":"😂"}']);
+  },
+};

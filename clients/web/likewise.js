@@ -1011,7 +1011,9 @@ export class Likewise {
       post.unsure = false;
       post.answers += 1;
       post.acked = answer.body.current ?? answer.body.liked; // the result of this tap, or of a later one
-      post.mine = answer.body.mine ?? post.mine;
+      // Several reactions are apart from the like, so its answer does not speak for them.
+      if (post.more.several_reactions) delete answer.body.reactions;
+      else post.mine = answer.body.mine ?? [];
       post.ahead = answer.body.superseded === true; // this region may not have the newer tap yet
       post.hear(answer.body);
       post.dueAt = Math.max(post.dueAt, this.#o.now() + this.#o.livePollMs); // caches may not know of it yet

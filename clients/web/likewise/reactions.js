@@ -57,6 +57,7 @@ function namesOf(client) {
 
 /** The reactions of one post as its user sees them: the node's last answer, and the taps that are on their way. */
 class Reactions {
+  static #byPost = new WeakMap();
   #client;
   #post;
   #names;
@@ -69,8 +70,6 @@ class Reactions {
     this.#post = post;
     this.#names = names;
   }
-
-  static #byPost = new WeakMap();
 
   /** All buttons of a post share one, so that they agree. */
   static of(client, id, names) {
@@ -91,20 +90,37 @@ class Reactions {
     return [...this.#switches.values()].some(({ tap }) => tap?.attempts > 0);
   }
 
+  // The answer to a tap leaves the reactions out if all are plain likes. So the first reaction follows from the likes.
+
+  /** The user's reactions, as a node has them. */
+  get #mine() {
+    const { acked, mine } = this.#post;
+    if (this.isSeveral) return mine;
+    return acked ? [mine[0] ?? this.#names[0]] : [];
+  }
+
+  /** A count as a node has it. */
+  #counted(name) {
+    const { base, more } = this.#post;
+    // While one of several is on its way, a new count may or may not include it. So the count from before stays.
+    const one = this.#switches.get(name);
+    const counts = new Map(Object.entries((one?.tap ? one.before : more.reactions) ?? {}));
+    if (this.isSeveral || name !== this.#names[0]) return counts.get(name) ?? 0;
+    counts.delete(name);
+    return [...counts.values()].reduce((rest, count) => rest - count, base);
+  }
+
   isMine(name) {
-    const { tap, mine } = this.#post;
+    const [{ tap }, mine] = [this.#post, this.#mine];
     if (this.isSeveral) return this.#switches.get(name)?.tap?.liked ?? mine.includes(name);
     return tap ? tap.liked && name === (tap.reaction ?? mine[0] ?? this.#names[0]) : mine.includes(name);
   }
 
   /** Null if the counts are hidden. */
   count(name) {
-    const { hidden, more, mine } = this.#post;
-    if (hidden) return null;
-    // While one of several is on its way, a new count may or may not include it. So the count from before stays.
-    const counts = this.#switches.get(name)?.tap ? this.#switches.get(name).before : more.reactions;
+    if (this.#post.hidden) return null;
     const own = Number(this.isMine(name));
-    return Math.max(own, (Object.hasOwn(counts ?? {}, name) ? counts[name] : 0) + own - Number(mine.includes(name)));
+    return Math.max(own, this.#counted(name) + own - Number(this.#mine.includes(name)));
   }
 
   /** Calls `refused` with the problem if the tap is taken back. */

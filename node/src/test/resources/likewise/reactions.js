@@ -67,6 +67,14 @@ export const tests = {
     equal([shown(), net.taps[0].method], ['👍2', 'DELETE']);
   },
 
+  async 'an answer without reactions means that all are plain likes'() {
+    const { clock, net, shown, pick } = await reacting({ liked: true, reactions: { '👍': 3 }, mine: ['👍'] });
+    net.once(isTap, () => answer(200, { liked: false, count: 2 }));
+    pick('👍');
+    await clock.advance(1_000);
+    equal(shown(), '👍2');
+  },
+
   async 'hidden counts show only the own reaction'() {
     const { all, shown } = await reacting({ count: undefined, reactions: undefined, hidden: true, liked: true, mine: ['😂'] });
     equal(shown(), '👍 😂*');

@@ -6,6 +6,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.EventLog;
+import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
@@ -51,6 +52,10 @@ final class FakeEvents implements EventLog {
         append(shard, at.time(), record -> record.correction(key, delta));
     }
 
+    void kindChange(RegisterKey key, int kind, int delta) {
+        append(0, HybridTimestamp.ofMicros(1), record -> record.kindChange(key, kind, delta));
+    }
+
     private synchronized void append(int shard, HybridTimestamp at, Consumer<RecordBuilder> content) {
         RecordBuilder builder = new RecordBuilder(FakeNode.SELF);
         content.accept(builder);
@@ -87,10 +92,10 @@ final class FakeEvents implements EventLog {
         return shards;
     }
 
-    private FeedReader reader() {
+    private FeedReader reader(Set<Topic> topics) {
         asked.incrementAndGet();
         beforeReads.run();
-        return new FeedReader(FakeNode.SELF, shards());
+        return new FeedReader(FakeNode.SELF, shards(), topics);
     }
 
     @Override
@@ -102,12 +107,12 @@ final class FakeEvents implements EventLog {
 
     @Override
     public FeedPosition oldest() {
-        return reader().oldest(end());
+        return reader(Set.of()).oldest(end());
     }
 
     @Override
-    public FeedPage page(FeedPosition after, int limit) {
-        FeedPage page = reader().page(after, end(), limit);
+    public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
+        FeedPage page = reader(topics).page(after, end(), limit);
         shown.addAndGet(page.entries().size());
         return page;
     }

@@ -220,6 +220,7 @@ class Post {
   misses = 0; // reads that failed in a row
   reading = false;
   listeners = new Set();
+  visible = new Set(); // the observers of its elements that can be seen
   waiters = []; // called when no tap is pending
   shown = false; // the heart that listeners received last
   turnedAt = -Infinity; // when the heart changed without a tap
@@ -887,11 +888,16 @@ export class Likewise {
 
   /** Keeps a post in focus while an element is visible, until the returned function is called. */
   observe(element, id) {
-    const observer = new IntersectionObserver((seen) => this.focus(id, seen.at(-1).isIntersecting));
+    const { visible } = this.#post(id);
+    const see = (isVisible) => {
+      visible[isVisible ? 'add' : 'delete'](observer);
+      this.focus(id, visible.size > 0);
+    };
+    const observer = new IntersectionObserver((seen) => see(seen.at(-1).isIntersecting));
     observer.observe(element);
     return () => {
       observer.disconnect();
-      this.focus(id, false);
+      see(false);
     };
   }
 

@@ -95,7 +95,10 @@ export class Comment {
 
   /** Takes a newer answer of a node. */
   take(data) {
-    if (data.replies > this.data.replies && this.#cursor === null) this.#cursor = undefined;
+    if (data.replies !== this.data.replies && this.#cursor === null) {
+      this.#cursor = undefined;
+      this.#readReplies(false);
+    }
     // While a like is on its way, a read may or may not include it.
     this.data = this.#like.tap ? { ...data, liked: this.data.liked, likes: this.data.likes } : data;
     this.draw();
@@ -216,11 +219,16 @@ export class Comment {
     this.#isReading = true;
     const query = new URLSearchParams({ limit: this.#replies.size === 0 ? REPLIES_FIRST : REPLIES_MORE });
     if (this.#cursor) query.set('cursor', this.#cursor);
+    const before = this.#cursor ? [] : [...this.#replies];
     try {
       const page = await this.#list.requests.call('GET', `${this.#path}/replies?${query}`, { expects: 'comments' });
       const first = page.comments.find(({ id }) => !this.#replies.has(id));
       const hadFocus = movesFocus && this.#parts.more.matches(':focus');
       for (const reply of page.comments) this.#addReply(reply);
+      // A page with the whole thread also says which replies are gone.
+      for (const [id, reply] of page.next_cursor === null ? before : []) {
+        if (!reply.isInUse && !page.comments.some((other) => other.id === id)) this.#replies.delete(id);
+      }
       this.#cursor = page.next_cursor;
       this.#say('');
       this.draw();

@@ -51,6 +51,7 @@ class CommentList {
     this.#live = this.inner.want(post, 'comments');
     this.#stops = [client.watch(post, () => this.#hear()), client.observe(element, post)];
     this.#tick();
+    this.#poll();
     this.#begin();
   }
 
@@ -90,7 +91,7 @@ class CommentList {
     const root = this.#element.shadowRoot ?? this.#element.attachShadow({ mode: 'open' });
     root.adoptedStyleSheets = [sheet ??= sheetOf(STYLE)];
     const head = h('header', { class: 'head' }, p.title, p.sort);
-    root.replaceChildren(h('section', { 'aria-labelledby': p.title.id }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.said));
+    root.replaceChildren(h('div', { role: 'group', 'aria-labelledby': p.title.id }, head, p.form, p.signIn, p.closed, p.fresh, p.list, p.state, p.more, p.said));
   }
 
   stop() {
@@ -200,8 +201,11 @@ class CommentList {
     this.#tick();
   }
 
-  /** Reads the first page or the next one. The focus goes from the button `from` to the first comment that is new. */
-  async #read({ isMore = false, from = null } = {}) {
+  /**
+   * Reads the first page or the next one. The focus goes from the button `from` to the first comment that is new. A
+   * quiet read is one that the user has not asked for. It keeps the order, and says nothing if it fails.
+   */
+  async #read({ isMore = false, from = null, isQuiet = false } = {}) {
     const [read, touches] = [this.#reads += 1, this.#touches];
     const query = new URLSearchParams({ sort: this.#sort, ...(isMore && { cursor: this.#cursor }) });
     this.#isReading = true;
@@ -209,7 +213,11 @@ class CommentList {
     const page = await this.requests.call('GET', `comments?${query}`, { expects: 'comments' }).catch(() => null);
     if (read !== this.#reads) return;
     this.#isReading = false;
-    if (page && !isMore && touches !== this.#touches) return this.#read({ from });
+    if (page && !isMore && touches !== this.#touches) return this.#read({ from, isQuiet });
+    if (!page && isQuiet) {
+      this.#isShort = false; // so the user gets the button, and the list does not ask again and again
+      return this.#draw();
+    }
     this.#failed = page ? null : () => this.#read({ isMore, from: this.#parts.more });
     if (!page) return this.#draw();
     const hadFocus = from?.matches(':focus');
@@ -217,6 +225,11 @@ class CommentList {
     // A comment with an open form stays, or the draft would go with it.
     const kept = [...this.#comments].filter(([, comment]) => isMore || comment.isInUse);
     const fresh = page.comments.map((data) => [data.id, this.#commentOf(data)]);
+    if (isQuiet) {
+      const ids = [...this.#comments.keys()];
+      const placeOf = ([id]) => (ids.includes(id) || this.#sort !== 'old' ? ids.indexOf(id) : ids.length);
+      fresh.sort((a, b) => placeOf(a) - placeOf(b));
+    }
     this.#comments = new Map(isMore ? [...kept, ...fresh] : [...fresh, ...kept]);
     this.#cursor = page.next_cursor;
     if (!isMore) {
@@ -260,6 +273,22 @@ class CommentList {
     this.#later('tick', MINUTE, () => this.#tick());
   }
 
+  /** Comments must not move under a reader. */
+  #mayReadQuietly() {
+    const { list, fresh } = this.#parts;
+    return this.#isShort && !this.#failed && !list.matches(':hover, :focus-within') && !fresh.matches(':focus');
+  }
+
+  /** Replies, edits and likes change no live count. So a short list that can be seen is read from time to time. */
+  #poll() {
+    const o = this.inner.options();
+    this.#later('poll', o.pollMs * (0.8 + 0.4 * o.random()), () => {
+      const isSeen = this.#live.visible.size > 0 && !document.hidden;
+      if (isSeen && this.#mayReadQuietly() && !this.#isReading && this.#changes === 0) this.#read({ isQuiet: true });
+      this.#poll();
+    });
+  }
+
   #draw() {
     const { words } = this;
     const p = this.#parts;
@@ -270,19 +299,17 @@ class CommentList {
     p.form.hidden = !this.mayWrite;
     p.signIn.hidden = this.user !== null || this.#hasAccount === null || !p.closed.hidden || this.#failed !== null;
     arrange(p.list, [...this.#comments.values()].map(({ element }) => element));
-    p.list.setAttribute('aria-busy', this.#isReading);
     const isEmpty = this.#comments.size === 0 && this.#cursor === null;
     write(p.state, this.#failed ? words.unread : (isLoaded ? isEmpty && words.empty : words.loading) || '');
     write(p.more, this.#failed ? words.again : words.more);
     p.more.hidden = !this.#failed && !this.#cursor;
 
-    // Others have written or deleted. Comments must not move under a reader, so a list in use only offers the news.
+    // Others have written or deleted. A long list, or one in use, only offers the news.
     const isStale = () => isLoaded && this.#count !== this.#listed && this.#changes === 0 && !this.#failed;
-    const mayMove = () => this.#isShort && !p.list.matches(':hover, :focus-within') && !p.fresh.matches(':focus');
-    p.fresh.hidden = !isStale() || mayMove();
-    if (!isStale() || !mayMove() || this.#isReading) return;
+    p.fresh.hidden = !isStale() || this.#mayReadQuietly();
+    if (!isStale() || !p.fresh.hidden || this.#isReading) return;
     this.#later('refresh', REFRESH * (1 + this.inner.options().random()), () => {
-      if (isStale() && mayMove() && !this.#isReading) this.#read();
+      if (isStale() && this.#mayReadQuietly() && !this.#isReading) this.#read({ isQuiet: true });
       else this.#draw();
     });
   }

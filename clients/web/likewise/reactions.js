@@ -18,6 +18,7 @@ const STYLE = `
 [part~=reaction], [part=choose] {
   box-sizing: border-box; align-items: center; min-height: 2.1em; padding: 0 .7em; border-radius: 2em;
   border: 1px solid color-mix(in srgb, currentColor 25%, transparent); font-variant-numeric: tabular-nums }
+[part~=reaction] :first-child, [part=menu] { font-variant-emoji: emoji }
 [part~=reaction] span:empty { display: none }
 [part~=reaction]:hover, [part=choose]:hover { border-color: currentColor }
 [part~=mine], [aria-checked=true] {
@@ -169,12 +170,15 @@ function makeMenu(names, label, pick) {
   const menu = h('div', { part: 'menu', role: 'menu', popover: 'auto', 'aria-label': label }, ...items);
   const opener = h('button', { part: 'choose', type: 'button', 'aria-haspopup': 'menu', 'aria-expanded': false, 'aria-label': label, title: label }, icon(SMILE));
   const isOpen = () => menu.matches(':popover-open');
-  function open() {
-    menu.showPopover({ source: opener });
+  function place() {
     const [from, { width, height }] = [opener, menu].map((element) => element.getBoundingClientRect());
     const left = Math.max(EDGE, Math.min(from.left, document.documentElement.clientWidth - width - EDGE));
     const top = from.bottom + height + EDGE > innerHeight ? from.top - height - EDGE / 2 : from.bottom + EDGE / 2;
     Object.assign(menu.style, { left: `${left + scrollX}px`, top: `${top + scrollY}px` });
+  }
+  function open() {
+    menu.showPopover();
+    place();
     (items.find((item) => item.ariaChecked === 'true') ?? items[0]).focus();
   }
   function close() {
@@ -187,7 +191,11 @@ function makeMenu(names, label, pick) {
     if (isOpen()) close();
     else open();
   });
-  menu.addEventListener('beforetoggle', ({ newState }) => opener.setAttribute('aria-expanded', newState === 'open'));
+  menu.addEventListener('beforetoggle', ({ newState }) => {
+    opener.setAttribute('aria-expanded', newState === 'open');
+    if (newState === 'open') addEventListener('resize', place);
+    else removeEventListener('resize', place);
+  });
   menu.addEventListener('keydown', (event) => {
     const at = items.indexOf(event.target);
     const right = getComputedStyle(menu).direction === 'rtl' ? -1 : 1;

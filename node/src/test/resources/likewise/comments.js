@@ -117,6 +117,16 @@ export const tests = {
     }
   },
 
+  async 'a post stays in focus while one of its elements can be seen'() {
+    const { opened, FakeSocket } = sockets();
+    const { clock, client, element } = await listing({ sockets: true, WebSocket: FakeSocket });
+    await eventually(clock, () => opened.length > 0);
+    opened[0].say({ type: 'hello', posts_max: 10 });
+    client.observe(element.parentElement, 'p1')();
+    await clock.advance(100);
+    equal(opened[0].sent.map(({ type }) => type), ['subscribe']);
+  },
+
   async 'a refused like of a comment is taken back'() {
     const { clock, node, one } = await listing({ comments: [commentOf('a', 'one', { likes: 2 })] });
     node.first = ({ path }) => (path.endsWith('/like') ? problem(404, 'not-found') : undefined);

@@ -95,7 +95,7 @@ textarea { width: 100%; min-height: 2.7em; max-height: 16em; padding: .55em .75e
   border: 1px solid color-mix(in srgb, currentColor 50%, transparent); border-radius: .6em }
 textarea::placeholder { color: var(--muted) }
 .buttons { justify-content: end; gap: .3em }
-.buttons [part=note] { flex: 1 1 10em }
+.buttons [part=note]:not(:empty) { flex-basis: 100% }
 [part=note] { font-size: .875em; overflow-wrap: anywhere }
 [part=note][data-bad] { font-weight: 600; color: var(--color) }
 [part=hint] { padding: .6em 0; color: var(--muted) }
@@ -106,7 +106,7 @@ textarea::placeholder { color: var(--muted) }
 [part=time] { font-size: .8em; color: var(--muted) }
 [part=badge] { padding: 0 .55em; border: 1px solid var(--line); border-radius: 1em; font-size: .75em }
 /* Stacked accents must not paint over other comments. */
-[part=text] { white-space: pre-wrap; overflow-wrap: anywhere; overflow: hidden; max-height: 24em; overflow-y: auto }
+[part=text] { white-space: pre-wrap; overflow-wrap: anywhere; max-height: 24em; overflow: hidden auto }
 [part=mention] { font-weight: 600; color: var(--color) }
 [part=status] { font-size: .875em; font-style: italic; color: var(--muted) }
 footer { margin-inline-start: -.5em; color: var(--muted) }

@@ -18,7 +18,7 @@ const STYLE = `
 [part~=reaction], [part=choose] {
   box-sizing: border-box; align-items: center; min-height: 2.1em; padding: 0 .7em; border-radius: 2em;
   border: 1px solid color-mix(in srgb, currentColor 25%, transparent); font-variant-numeric: tabular-nums }
-[part~=reaction] :first-child, [part=menu] { font-variant-emoji: emoji }
+.emoji { font-variant-emoji: emoji }
 [part~=reaction] span:empty { display: none }
 [part~=reaction]:hover, [part=choose]:hover { border-color: currentColor }
 [part~=mine], [aria-checked=true] {
@@ -39,6 +39,9 @@ const EDGE = 8; // pixels between the menu and the window's edge
 
 let sheet;
 const namesByClient = new WeakMap();
+
+/** Some fonts have emoji without colours. The style that avoids those would also turn digits into emoji. */
+const pictureOf = (name) => h('span', /[\d#*]/.test(name) ? {} : { class: 'emoji' }, name);
 
 /** The names of the reactions, read once for each client. Null if the node has none: it is of an older version. */
 function namesOf(client) {
@@ -166,7 +169,7 @@ class Reactions {
 
 /** A button that opens a menu with all reactions. The menu is a popover, so that no box around the button cuts it. */
 function makeMenu(names, label, pick) {
-  const items = names.map((name) => h('button', { type: 'button', tabindex: -1, onclick: () => { close(); pick(name); } }, name));
+  const items = names.map((name) => h('button', { type: 'button', tabindex: -1, onclick: () => { close(); pick(name); } }, pictureOf(name)));
   const menu = h('div', { part: 'menu', role: 'menu', popover: 'auto', 'aria-label': label }, ...items);
   const opener = h('button', { part: 'choose', type: 'button', 'aria-haspopup': 'menu', 'aria-expanded': false, 'aria-label': label, title: label }, icon(SMILE));
   const isOpen = () => menu.matches(':popover-open');
@@ -214,7 +217,7 @@ function show(element, id, client, options, say, names) {
   const reactions = Reactions.of(client, id, names);
   const heart = root.querySelector('[part=button]');
   const toggle = (name) => reactions.toggle(name, (problem) => fire(element, 'likewise-refused', problem));
-  const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, h('span', {}, name), h('span')));
+  const chips = names.map((name) => h('button', { type: 'button', onclick: () => toggle(name) }, pictureOf(name), h('span')));
   const { opener, menu, items } = makeMenu(names, words.choose(), toggle);
   const row = h('span', { class: 'chips' });
   const group = h('span', { part: 'reactions', role: 'group', 'aria-label': element.getAttribute('label') ?? words.group() }, row, opener, menu);

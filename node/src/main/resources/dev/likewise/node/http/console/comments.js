@@ -12,13 +12,19 @@ const columns = new Map();
 let reactions;
 let said;
 
+/** Some fonts have emoji without colours. The style that avoids those would also turn digits into emoji. */
+const pictureOf = (name) => h("span", { className: /[\d#*]/.test(name) ? "" : "emoji", text: name });
+
 export function makeComments() {
   const options = (values) => values.map((value) => h("option", { value, text: value }));
   const who = h("select", { ariaLabel: "Person" }, ...options(PEOPLE));
   const where = h("select", { ariaLabel: "Region" }, ...options(model.regions));
   const words = h("input", { className: "push", ariaLabel: "Comment", placeholder: "Write a comment", autocomplete: "off", required: true });
   reactions = h("span", { className: "row", role: "group", ariaLabel: "React" });
-  reactions.addEventListener("click", ({ target }) => target.value && act(react(where.value, who.value, target.value)));
+  reactions.addEventListener("click", ({ target }) => {
+    const name = target.closest("button")?.value;
+    if (name) act(react(where.value, who.value, name));
+  });
   said = h("p", { className: "bad", role: "status" });
   const onsubmit = async (event) => {
     event.preventDefault();
@@ -61,7 +67,7 @@ async function look(region) {
     node[region].get(`/v1/posts/${id(post)}/comments?sort=new&limit=${NEWEST}`),
     reactions.firstChild ? null : node[region].get("/v1/reactions"),
   ]);
-  if (!reactions.firstChild) reactions.append(...names.reactions.map((name) => h("button", { type: "button", value: name, text: name })));
+  if (!reactions.firstChild) reactions.append(...names.reactions.map((name) => h("button", { type: "button", value: name }, pictureOf(name))));
   if (post === model.post) know(region, { talk: { reactions: likes.reactions ?? {}, count: page.count, comments: page.comments } });
 }
 
@@ -75,7 +81,7 @@ export function showComments(now) {
     text(column.count, talk ? plural(talk.count, "comment") : "\u2013");
     attribute(column.count, "class", tint(({ count }) => count) || "muted");
     const chips = Object.entries(talk?.reactions ?? {}).map(([name, count]) =>
-      h("span", { className: "chip " + tint((other) => other.reactions[name]), text: `${name} ${number(count)}` }),
+      h("span", { className: "chip " + tint((other) => other.reactions[name]) }, pictureOf(name), " " + number(count)),
     );
     replace(column.chips, chips);
     const items = (talk?.comments ?? []).map((one) => {

@@ -66,7 +66,8 @@ async function read() {
 function itemOf(comment) {
   const item = h("li", { "data-id": comment.id });
   const note = h("p", { className: "bad", role: "alert" });
-  const button = (name, onclick, className = "") => h("button", { type: "button", className, text: name, onclick });
+  // The second half of a double click would hit the next comment, which has moved up.
+  const button = (name, action, className = "") => h("button", { type: "button", className, text: name, onclick: ({ detail }) => detail > 1 || action() });
   let busy = false;
   const judge = async (status) => {
     if (busy) return;

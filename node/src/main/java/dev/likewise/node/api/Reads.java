@@ -84,8 +84,8 @@ public interface Reads {
         void changed(Subject subject);
 
         /**
-         * A like, or another choice of a user, was made or taken back, or a comment has a new status. A read after this call sees the new count. Called
-         * before {@link #changed(Subject)}.
+         * A like, or another choice of a user, was made or taken back, a like has another reaction, or a comment has a
+         * new status. A read after this call sees the new count. Called before {@link #changed(Subject)}.
          */
         void changed(RegisterKey key, boolean present);
 

@@ -203,8 +203,11 @@ final class SyncStage implements Runnable, Effects {
             // New settings move no column, but they decide which reactions a post shows.
             watch.changed(register.key().subject());
         }
-        boolean judged = register.key().subject().relation() == Relation.COMMENT && before.kind() != after.kind();
-        if (present != before.present() || judged) {
+        int relation = register.key().subject().relation();
+        // A comment has a new status, or a user has another reaction, which the user's other devices must show.
+        boolean otherKind =
+                (relation == Relation.COMMENT || relation == Relation.LIKE) && before.kind() != after.kind();
+        if (present != before.present() || otherKind) {
             watch.changed(register.key(), present);
         }
     }

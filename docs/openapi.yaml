@@ -1092,6 +1092,7 @@ paths:
           required: true
           schema:
             type: string
+            enum: [comment.js, comments.js, looks.js, parts.js, reactions.js, writing.js]
           example: comments.js
         - name: If-None-Match
           in: header
@@ -1124,7 +1125,7 @@ paths:
             Cache-Control:
               schema:
                 type: string
-        "404":
+        "400":
           $ref: "#/components/responses/Problem"
         "429":
           $ref: "#/components/responses/SlowDown"

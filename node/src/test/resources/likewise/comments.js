@@ -9,7 +9,7 @@ const isPage = ({ method, path }) => method === 'GET' && path.endsWith('/comment
 const commentOf = (id, text, more) => ({ id, text, author: 'u1', at: '2030-01-01T00:00:00Z', status: 'visible', likes: 0, replies: 0, ...more });
 
 /** A list for p1, with a node that takes each id once. */
-async function listing({ comments = [], cursor = null, before = () => {}, ...options } = {}) {
+async function listing({ comments = [], cursor = null, before = () => {}, ready = 'form', ...options } = {}) {
   const made = world({ pollMs: 6e6, livePollMs: 6e6, ...options });
   const node = { isCutAfterWriting: false };
   before(made.net);
@@ -28,7 +28,7 @@ async function listing({ comments = [], cursor = null, before = () => {}, ...opt
   const element = placed(defineCommentList, made.client, { post: 'p1' });
   const one = (part) => element.shadowRoot?.querySelector(`[part~=${part}]`);
   const texts = () => [...element.shadowRoot.querySelectorAll('[part=text]')].map((text) => text.textContent);
-  await eventually(made.clock, () => one('form')?.hidden === false);
+  await eventually(made.clock, () => one(ready)?.hidden === false);
   const send = async (text) => {
     one('field').value = text;
     one('field').dispatchEvent(new Event('input'));
@@ -90,6 +90,17 @@ export const tests = {
     defineCommentList(again(), { name: element.localName });
     await eventually(clock, () => one('form')?.hidden === false);
     equal(one('field').value, 'half a thought');
+  },
+
+  async 'who signs in on another page can write after coming back'() {
+    let token = null;
+    const { clock, net, comments, one, send } = await listing({ user: null, token: () => token, ready: 'hint' });
+    equal([one('hint').textContent, one('form').hidden], ['Sign in to write a comment.', true]);
+    token = 't1';
+    document.dispatchEvent(new Event('visibilitychange'));
+    await eventually(clock, () => !one('form').hidden);
+    await send('hello');
+    equal([comments.length, net.requests.find(isAdd).headers.Authorization, one('hint').hidden], [1, 'Bearer t1', true]);
   },
 
   async 'a page that cannot be read says so, and is read again on a tap'() {

@@ -4,7 +4,6 @@ import dev.likewise.node.http.server.EntityTag;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -130,8 +129,8 @@ final class StaticResource implements Route {
         return RouteSpec.get("/likewise/{module}", Media.JAVASCRIPT, (request, responder) -> {
             Route file = files.get(request.pathText("module"));
             if (file == null) {
-                throw new ProblemException(
-                        ProblemType.NOT_FOUND, "no such module (expected: " + String.join(", ", CLIENT_FILES) + ")");
+                throw ProblemException.field(
+                        "module", "module: another value (expected: " + String.join(", ", CLIENT_FILES) + ")");
             }
             file.handle(request, responder);
         });

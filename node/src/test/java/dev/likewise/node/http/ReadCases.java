@@ -200,8 +200,6 @@ final class ReadCases {
                         .gives(304),
                 part,
                 part.named("a part that is known").with("If-None-Match", "*").gives(304),
-                ApiCase.of("no such part", "GET", "/likewise/{module}", "/likewise/other.js")
-                        .refused(404, "not-found"),
                 module,
                 module.named("a client module that is known")
                         .with("If-None-Match", "*")

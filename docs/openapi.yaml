@@ -26,7 +26,9 @@ security:
   - token: []
 tags:
   - name: likes
-    description: taps, counts, lists and settings
+    description: taps, reactions, shares, saves, counts, lists and settings
+  - name: comments
+    description: comments and their moderation; `docs/comments.md` explains them
   - name: node
     description: the node itself, its events and its documents
   - name: admin
@@ -46,6 +48,12 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Reacting"
       responses:
         "201":
           $ref: "#/components/responses/Tap"
@@ -53,6 +61,8 @@ paths:
           $ref: "#/components/responses/Tap"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "409":
           $ref: "#/components/responses/TapRefused"
         "422":
@@ -73,11 +83,7 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
-        - name: Prefer
-          in: header
-          description: With `handling=strict`, the answer is 409 if there is no like to take back, and nothing changes.
-          schema:
-            type: string
+        - $ref: "#/components/parameters/prefer"
       responses:
         "200":
           $ref: "#/components/responses/Tap"
@@ -104,6 +110,7 @@ paths:
           in: header
           schema:
             type: string
+        - $ref: "#/components/parameters/extras"
       responses:
         "200":
           description: the count; 0 for a post that was never liked
@@ -218,6 +225,7 @@ paths:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/session"
+        - $ref: "#/components/parameters/extras"
       responses:
         "200":
           description: one member for each post
@@ -394,6 +402,7 @@ paths:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
         - $ref: "#/components/parameters/session"
+        - $ref: "#/components/parameters/extras"
       requestBody:
         required: true
         content:
@@ -690,7 +699,7 @@ paths:
     get:
       operationId: likes
       tags: [likes]
-      summary: The posts that the user likes, newest first.
+      summary: The posts that the user likes, newest first. Likes of comments are left out, so a page can be short.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -729,6 +738,12 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Reacting"
       responses:
         "201":
           $ref: "#/components/responses/Tap"
@@ -736,6 +751,8 @@ paths:
           $ref: "#/components/responses/Tap"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "409":
           $ref: "#/components/responses/TapRefused"
         "422":
@@ -760,10 +777,7 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
-        - name: Prefer
-          in: header
-          schema:
-            type: string
+        - $ref: "#/components/parameters/prefer"
       responses:
         "200":
           $ref: "#/components/responses/Tap"
@@ -828,6 +842,12 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Reacting"
       responses:
         "201":
           $ref: "#/components/responses/Tap"
@@ -835,6 +855,8 @@ paths:
           $ref: "#/components/responses/Tap"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "409":
           $ref: "#/components/responses/TapRefused"
         "422":
@@ -855,10 +877,7 @@ paths:
         - $ref: "#/components/parameters/tapAge"
         - $ref: "#/components/parameters/tapTime"
         - $ref: "#/components/parameters/idempotencyKey"
-        - name: Prefer
-          in: header
-          schema:
-            type: string
+        - $ref: "#/components/parameters/prefer"
       responses:
         "200":
           $ref: "#/components/responses/Tap"
@@ -872,6 +891,751 @@ paths:
           $ref: "#/components/responses/Problem"
         "429":
           $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/reactions:
+    get:
+      operationId: reactionNames
+      tags: [likes]
+      summary: The names of the reactions. The first one is the plain like.
+      responses:
+        "200":
+          description: the setting `reactions`; caches may keep it for 30 s
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ReactionNames"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/reactions/{reaction}:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - name: reaction
+        in: path
+        required: true
+        description: a name from `GET /v1/reactions`, percent-encoded
+        schema:
+          type: string
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    put:
+      operationId: addReaction
+      tags: [likes]
+      summary: Add one of the user's several reactions.
+      description: Only for a post with `several_reactions`. On other posts, send `reaction` with the like.
+      responses:
+        "200":
+          $ref: "#/components/responses/PostReactions"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeReaction
+      tags: [likes]
+      summary: Take back one of the user's several reactions.
+      description: Only for a post with `several_reactions`. On other posts, take the like back.
+      responses:
+        "200":
+          $ref: "#/components/responses/PostReactions"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/shares:
+    get:
+      operationId: shares
+      tags: [likes]
+      summary: The posts that the user has shared, newest first.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PostsPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/shares/{post}:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    put:
+      operationId: share
+      tags: [likes]
+      summary: Share a post. Each user counts once.
+      responses:
+        "200":
+          $ref: "#/components/responses/Share"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unshare
+      tags: [likes]
+      summary: Take a share back.
+      responses:
+        "200":
+          $ref: "#/components/responses/Share"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/saves:
+    get:
+      operationId: saves
+      tags: [likes]
+      summary: The posts that the user has saved, newest first.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PostsPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/saves/{post}:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    put:
+      operationId: save
+      tags: [likes]
+      summary: Save a post. Saves are private, so no answer counts them.
+      responses:
+        "200":
+          $ref: "#/components/responses/Save"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unsave
+      tags: [likes]
+      summary: Take a save back.
+      responses:
+        "200":
+          $ref: "#/components/responses/Save"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+      - $ref: "#/components/parameters/session"
+    post:
+      operationId: addComment
+      tags: [comments]
+      summary: Write a comment or a reply.
+      description: |
+        201 for a new comment. 200 for a retry, with the comment as it is now. Send your own `id`, and a retry is the
+        same comment in every region. Without `id`, `Idempotency-Key` does that within one region. `status` in the
+        answer says whether other users see the comment.
+      parameters:
+        - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewComment"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "201":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/CommentRefused"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    get:
+      operationId: comments
+      tags: [comments]
+      summary: The top comments of a post that the user may see.
+      parameters:
+        - name: sort
+          in: query
+          description: >-
+            With `top`, the first page is ranked, and further pages go by time, newest first. A cursor is valid only
+            with the same `sort`.
+          schema:
+            type: string
+            enum: [top, new, old]
+            default: top
+        - name: follows
+          in: query
+          description: users whom the viewer follows; their comments rank higher on the first page of `top`
+          style: form
+          explode: false
+          schema:
+            type: array
+            maxItems: 100
+            items:
+              $ref: "#/components/schemas/Id"
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/CommentsPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/commentId"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+      - $ref: "#/components/parameters/session"
+    get:
+      operationId: comment
+      tags: [comments]
+      summary: One comment or reply.
+      description: A token with the scope `moderate` sees a comment of any status.
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: editComment
+      tags: [comments]
+      summary: Replace the text of the user's own comment.
+      description: |
+        Possible for `comment-edit-time` after the comment's time. The new text passes the same checks as a new comment.
+        An edit can hide a comment, but never makes one visible.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CommentEdit"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/CommentRefused"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: deleteComment
+      tags: [comments]
+      summary: Delete a comment in every region. This cannot be undone.
+      description: For the comment's author, the post's author, and a token with the scope `moderate`.
+      responses:
+        "204":
+          description: the deletion is durable; also for a retry
+          headers:
+            Likewise-Session:
+              $ref: "#/components/headers/Session"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/CommentRefused"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/replies:
+    get:
+      operationId: replies
+      tags: [comments]
+      summary: The replies to a top comment, oldest first.
+      parameters:
+        - $ref: "#/components/parameters/post"
+        - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+        - name: limit
+          in: query
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 50
+            default: 3
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/CommentsPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/like:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/commentId"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+      - $ref: "#/components/parameters/session"
+      - $ref: "#/components/parameters/tapAge"
+      - $ref: "#/components/parameters/tapTime"
+      - $ref: "#/components/parameters/idempotencyKey"
+    put:
+      operationId: likeComment
+      tags: [comments]
+      summary: Like a comment. `post` in the answer is `~comment:` and the id.
+      responses:
+        "200":
+          $ref: "#/components/responses/Tap"
+        "201":
+          $ref: "#/components/responses/Tap"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/TapRefused"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unlikeComment
+      tags: [comments]
+      summary: Take back the like of a comment, also of one that is gone.
+      parameters:
+        - $ref: "#/components/parameters/prefer"
+      responses:
+        "200":
+          $ref: "#/components/responses/Tap"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/TapRefused"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/pin:
+    parameters:
+      - $ref: "#/components/parameters/post"
+      - $ref: "#/components/parameters/commentId"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+      - $ref: "#/components/parameters/session"
+    put:
+      operationId: pinComment
+      tags: [comments]
+      summary: Put a visible top comment first. A post has up to three pins.
+      description: For the post's author, and a token with the scope `posts:write`.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unpinComment
+      tags: [comments]
+      summary: Take a pin away.
+      description: For the post's author, and a token with the scope `posts:write`.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/reports:
+    post:
+      operationId: reportComment
+      tags: [comments]
+      summary: Ask the moderators to look at a comment.
+      description: Each user counts once. A second report only replaces the reason.
+      parameters:
+        - $ref: "#/components/parameters/post"
+        - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Report"
+      responses:
+        "204":
+          description: the report is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comments/{id}/status:
+    put:
+      operationId: putCommentStatus
+      tags: [comments]
+      summary: Give a verdict on a comment. The last verdict wins in every region, but `deleted` is final.
+      description: Needs the scope `moderate` under `auth jwt`. The post's author may make a `restricted` comment `visible`.
+      parameters:
+        - $ref: "#/components/parameters/post"
+        - $ref: "#/components/parameters/commentId"
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/session"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Verdict"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/moderation/queue:
+    get:
+      operationId: moderationQueue
+      tags: [comments]
+      summary: The comments that wait for a verdict, oldest first.
+      description: Needs the scope `moderate` under `auth jwt`.
+      parameters:
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Queue"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/posts/{post}/comment-settings:
+    parameters:
+      - $ref: "#/components/parameters/post"
+    get:
+      operationId: commentSettings
+      tags: [comments]
+      summary: Who may comment on a post, and how its reactions work.
+      responses:
+        "200":
+          description: the settings as this node knows them
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/CommentSettings"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putCommentSettings
+      tags: [comments]
+      summary: Replace all comment settings of a post. The last write wins in every region.
+      description: For the post's author, and a token with the scope `posts:write`.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CommentSettingsGiven"
+      responses:
+        "200":
+          description: the settings are durable
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/CommentSettings"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/blocked:
+    get:
+      operationId: blockedUsers
+      tags: [comments]
+      summary: The users whom the user has blocked, sorted by user id.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UsersPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/blocked/{other}:
+    parameters:
+      - $ref: "#/components/parameters/other"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    put:
+      operationId: blockUser
+      tags: [comments]
+      summary: Keep another user from commenting on the user's posts.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unblockUser
+      tags: [comments]
+      summary: End the block of another user.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/restricted:
+    get:
+      operationId: restrictedUsers
+      tags: [comments]
+      summary: The users whom the user has restricted, sorted by user id.
+      parameters:
+        - $ref: "#/components/parameters/user"
+        - $ref: "#/components/parameters/userQuery"
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UsersPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/restricted/{other}:
+    parameters:
+      - $ref: "#/components/parameters/other"
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    put:
+      operationId: restrictUser
+      tags: [comments]
+      summary: Let another user's new comments on the user's posts wait for approval.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: unrestrictUser
+      tags: [comments]
+      summary: End the restriction of another user.
+      responses:
+        "204":
+          description: the change is durable
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/me/hidden-words:
+    parameters:
+      - $ref: "#/components/parameters/user"
+      - $ref: "#/components/parameters/userQuery"
+    get:
+      operationId: hiddenWords
+      tags: [comments]
+      summary: The words that hide a new comment on the user's posts.
+      responses:
+        "200":
+          description: the words as this node knows them
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/HiddenWords"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: putHiddenWords
+      tags: [comments]
+      summary: Replace all hidden words. The last write wins in every region.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/HiddenWords"
+      responses:
+        "200":
+          description: the words are durable
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/HiddenWords"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/NeedsAccount"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -1276,6 +2040,59 @@ paths:
                 $ref: "#/components/schemas/EffectiveSettings"
         "403":
           $ref: "#/components/responses/Problem"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/comments/queue:
+    get:
+      operationId: adminQueue
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: The same as `GET /v1/moderation/queue`.
+      parameters:
+        - $ref: "#/components/parameters/commentsLimit"
+        - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          $ref: "#/components/responses/Queue"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/comments/{id}/status:
+    put:
+      operationId: adminPutCommentStatus
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Give a verdict on a comment under any post.
+      parameters:
+        - $ref: "#/components/parameters/commentId"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Verdict"
+      responses:
+        "200":
+          $ref: "#/components/responses/Comment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoComment"
+        "409":
+          $ref: "#/components/responses/Conflict"
+        "503":
+          $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
   /v1/admin/retire:
@@ -1777,6 +2594,32 @@ components:
       description: 1 to 128 bytes of UTF-8 without control characters, percent-encoded
       schema:
         $ref: "#/components/schemas/Id"
+    commentId:
+      name: id
+      in: path
+      required: true
+      schema:
+        $ref: "#/components/schemas/CommentId"
+    other:
+      name: other
+      in: path
+      required: true
+      description: the id of another user than the one who asks, percent-encoded
+      schema:
+        $ref: "#/components/schemas/Id"
+    extras:
+      name: with
+      in: query
+      description: >-
+        What each post also gets. `reactions` adds `reactions`, `mine` and `several_reactions`. `comments` adds
+        `comment_count` and `comments`, and allows at most 50 posts. `shares` adds `shares`, `shared` and `saved`.
+      style: form
+      explode: false
+      schema:
+        type: array
+        items:
+          type: string
+          enum: [reactions, comments, shares]
     postQuery:
       name: post
       in: query
@@ -1835,6 +2678,14 @@ components:
         minimum: 1
         maximum: 1000
         default: 50
+    commentsLimit:
+      name: limit
+      in: query
+      schema:
+        type: integer
+        minimum: 1
+        maximum: 50
+        default: 20
     cursor:
       name: cursor
       in: query
@@ -1859,12 +2710,18 @@ components:
       schema:
         type: integer
         format: int64
+    prefer:
+      name: Prefer
+      in: header
+      description: With `handling=strict`, the answer is 409 if there is no like to take back, and nothing changes.
+      schema:
+        type: string
     idempotencyKey:
       name: Idempotency-Key
       in: header
       description: |
-        1 to 128 printable ASCII characters, bare or as a quoted string. The node applies the tap once. For at least a
-        day, that node gives the same answer to each repetition.
+        1 to 128 printable ASCII characters, bare or as a quoted string. The node applies the tap or the comment once.
+        For at least a day, that node gives the same answer to each repetition of a tap.
       schema:
         type: string
         minLength: 1
@@ -1895,14 +2752,14 @@ components:
         type: string
       example: Bearer error="insufficient_scope", scope="inspect"
     Session:
-      description: the user's last 16 taps; only in answers to a user
+      description: the user's last 16 taps, new comments and deletions; only in answers to a user
       schema:
         type: string
         maxLength: 512
   responses:
     Tap:
       description: |
-        The tap is durable. 201 if it is a like that changed something, else 200.
+        The tap is durable. 201 if it is a new like, else 200; also 200 if only the reaction has changed.
       headers:
         Likewise-Session:
           $ref: "#/components/headers/Session"
@@ -1981,7 +2838,9 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     TapRefused:
-      description: "`not-liked` or `tap-in-flight`; after `tap-in-flight`, try again"
+      description: >-
+        `not-liked`; `tap-in-flight`, so try again; or `conflict`, for a like with `reaction` on a post with
+        `several_reactions`
       headers:
         Preference-Applied:
           $ref: "#/components/headers/PreferenceApplied"
@@ -1989,6 +2848,91 @@ components:
           $ref: "#/components/headers/Replayed"
         Retry-After:
           $ref: "#/components/headers/RetryAfter"
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    Filtered:
+      description: >-
+        Only with `filter-taps`: `refused-by-filter`, or `held-by-filter` if the site may add the like later. Nothing
+        was written.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    PostReactions:
+      description: the change is durable
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/PostReactions"
+    Share:
+      description: the change is durable
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Share"
+    Save:
+      description: the change is durable
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Save"
+    Comment:
+      description: the comment as it is now; after a change, the change is durable
+      headers:
+        Likewise-Session:
+          $ref: "#/components/headers/Session"
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Comment"
+    CommentsPage:
+      description: a page; it may be short or empty although more pages follow
+      headers:
+        Likewise-Session:
+          $ref: "#/components/headers/Session"
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/CommentsPage"
+    Queue:
+      description: a page of the reported comments, and of the `pending` and `filtered` ones that have no verdict
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Queue"
+    CommentRefused:
+      description: |
+        `comments-closed`: the post takes no comments of this user. `refused-by-filter`: the site's filter has refused
+        the text. `not-allowed`: it is another user's comment, or the time to edit it is over. `insufficient-scope`: the
+        user is a visitor, or says `follower` without the scope `posts:write`.
+      headers:
+        WWW-Authenticate:
+          $ref: "#/components/headers/Challenge"
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    NeedsAccount:
+      description: "`insufficient-scope`: the user is a visitor, and an account is needed"
+      headers:
+        WWW-Authenticate:
+          $ref: "#/components/headers/Challenge"
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    NoComment:
+      description: >-
+        There is no such comment, or the user may not see it. If the session knows a comment that has not arrived in
+        this region, the answer is 503 instead.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    Conflict:
+      description: "`conflict`: the request does not fit the post or the comment as it is; `detail` says why"
       content:
         application/problem+json:
           schema:
@@ -2062,7 +3006,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     TryAgain:
-      description: Try again later. Nothing happened, except with `outcome-unknown`, where the tap may count.
+      description: Try again later. Nothing happened, except with `outcome-unknown`, where the change may count.
       headers:
         Retry-After:
           required: true
@@ -2148,6 +3092,7 @@ components:
       maxLength: 128
       pattern: '^[^\u0000-\u001F\u007F-\u009F]+$'
     Tap:
+      description: "`reactions` and `mine` are there if the tap names a reaction, or the post has had other reactions than the first"
       type: object
       required: [post, user, liked, changed, version, durability]
       if:
@@ -2165,7 +3110,7 @@ components:
         liked:
           type: boolean
         changed:
-          description: whether this tap changed the like, judged by the register and the session together
+          description: whether this tap changed the like or its reaction, judged by the register and the session together
           type: boolean
         superseded:
           description: present and true if the tap came late and a newer tap exists
@@ -2191,6 +3136,10 @@ components:
         current:
           description: whether the user likes the post now; only in a repeated answer, if the like has changed since
           type: boolean
+        reactions:
+          $ref: "#/components/schemas/ReactionCounts"
+        mine:
+          $ref: "#/components/schemas/OwnReactions"
     PostCount:
       type: object
       required: [post, as_of, behind]
@@ -2227,6 +3176,316 @@ components:
           type: boolean
         by_session:
           $ref: "#/components/schemas/BySession"
+        reactions:
+          $ref: "#/components/schemas/ReactionCounts"
+        mine:
+          $ref: "#/components/schemas/OwnReactions"
+        several_reactions:
+          $ref: "#/components/schemas/SeveralReactions"
+        comment_count:
+          $ref: "#/components/schemas/CommentCount"
+        comments:
+          $ref: "#/components/schemas/BestComments"
+        shares:
+          $ref: "#/components/schemas/ShareCount"
+        shared:
+          description: only for a user
+          type: boolean
+        saved:
+          description: only for a user
+          type: boolean
+    Reaction:
+      description: >-
+        A name from `GET /v1/reactions`; only with a like. It replaces the user's reaction. Without it, a new like is
+        the first reaction, and an existing like keeps its reaction.
+      type: string
+      examples: ["❤️"]
+    Reacting:
+      type: object
+      properties:
+        reaction:
+          $ref: "#/components/schemas/Reaction"
+    ReactionNames:
+      type: object
+      required: [reactions]
+      properties:
+        reactions:
+          type: array
+          minItems: 1
+          maxItems: 32
+          items:
+            type: string
+    ReactionCounts:
+      description: the number of users for each reaction that somebody has; missing if the count is hidden
+      type: object
+      additionalProperties:
+        type: integer
+        format: int64
+        minimum: 1
+    OwnReactions:
+      description: the user's reactions; at most one, unless the post has `several_reactions`. Only for a user.
+      type: array
+      items:
+        type: string
+    SeveralReactions:
+      description: present and true if a user may have several reactions to this post
+      type: boolean
+      not: {const: false}
+    PostReactions:
+      type: object
+      required: [post, mine]
+      properties:
+        post:
+          type: string
+        reactions:
+          $ref: "#/components/schemas/ReactionCounts"
+        mine:
+          $ref: "#/components/schemas/OwnReactions"
+        several_reactions:
+          $ref: "#/components/schemas/SeveralReactions"
+    ShareCount:
+      description: the number of users who have shared the post; missing if the count is hidden
+      type: integer
+      format: int64
+      minimum: 0
+    Share:
+      type: object
+      required: [post, shared]
+      properties:
+        post:
+          type: string
+        shared:
+          type: boolean
+        shares:
+          $ref: "#/components/schemas/ShareCount"
+    Save:
+      type: object
+      required: [post, saved]
+      properties:
+        post:
+          type: string
+        saved:
+          type: boolean
+    PostsPage:
+      type: object
+      required: [posts, next_cursor]
+      properties:
+        posts:
+          type: array
+          items:
+            $ref: "#/components/schemas/LikedPost"
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
+    CommentId:
+      description: a UUID of version 7, so ids sort by time; answers have it in lower case
+      type: string
+      pattern: "^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-7[0-9A-Fa-f]{3}-[89ABab][0-9A-Fa-f]{3}-[0-9A-Fa-f]{12}$"
+      examples: [019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11]
+    CommentText:
+      description: >-
+        Plain text of 1 to 10,000 bytes of UTF-8, not only spaces. Line breaks and tabs are its only control characters.
+        The node returns it as it came, so whatever shows it must escape it.
+      type: string
+      minLength: 1
+      maxLength: 10000
+    CommentStatus:
+      description: |
+        Everybody sees a `visible` comment, and only these are counted. Only its author sees a `pending` or `filtered`
+        comment. Its author and the post's author see a `restricted` comment. A `deleted` comment has no text and no
+        author, and is listed only as a marker for its replies.
+      type: string
+      enum: [visible, pending, filtered, restricted, deleted]
+    CommentCount:
+      description: the number of visible top comments; in a page of replies, the number of visible replies
+      type: integer
+      format: int64
+      minimum: 0
+    Comment:
+      type: object
+      required: [id, post, at, status, replies]
+      properties:
+        id:
+          $ref: "#/components/schemas/CommentId"
+        post:
+          type: string
+        parent:
+          description: the id of the top comment; only in a reply
+          type: string
+        author:
+          description: missing if the comment is deleted, as `text`, `likes` and `liked` are
+          type: string
+        text:
+          $ref: "#/components/schemas/CommentText"
+        mention:
+          description: the author of the reply that this reply answers
+          type: string
+        at:
+          description: the time in the id
+          type: string
+          format: date-time
+        edited_at:
+          type: string
+          format: date-time
+        status:
+          $ref: "#/components/schemas/CommentStatus"
+        likes:
+          description: missing for a user who hides all counts
+          type: integer
+          format: int64
+          minimum: 0
+        liked:
+          description: only for a user
+          type: boolean
+        replies:
+          description: the number of visible replies; 0 for a reply
+          type: integer
+          format: int64
+          minimum: 0
+        pinned:
+          description: present and true if the post's author has pinned the comment
+          type: boolean
+          not: {const: false}
+        reports:
+          description: the number of users who have reported the comment; only in the queue
+          type: integer
+          format: int64
+          minimum: 0
+        reasons:
+          description: the different reasons of up to ten reports, as plain text; only in the queue
+          type: array
+          maxItems: 10
+          items:
+            type: string
+    BestComments:
+      description: the two best visible comments, pinned ones first
+      type: array
+      maxItems: 2
+      items:
+        $ref: "#/components/schemas/Comment"
+    CommentsPage:
+      type: object
+      required: [post, count, comments, next_cursor, as_of, behind]
+      properties:
+        post:
+          type: string
+        count:
+          $ref: "#/components/schemas/CommentCount"
+        comments:
+          type: array
+          items:
+            $ref: "#/components/schemas/Comment"
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
+        as_of:
+          $ref: "#/components/schemas/AsOf"
+        behind:
+          $ref: "#/components/schemas/Behind"
+    Queue:
+      type: object
+      required: [comments, next_cursor]
+      properties:
+        comments:
+          type: array
+          items:
+            $ref: "#/components/schemas/Comment"
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
+    NewComment:
+      description: |
+        `parent` is the comment that this one answers. A reply to a reply goes under the same top comment. The time in
+        `id` may be up to one minute ahead, and up to `tap-age-limit` old. Without `id`, the node makes one.
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text:
+          $ref: "#/components/schemas/CommentText"
+        parent:
+          $ref: "#/components/schemas/CommentId"
+        id:
+          $ref: "#/components/schemas/CommentId"
+        follower:
+          description: whether the user follows the post's author; true needs the scope `posts:write`
+          type: boolean
+    CommentEdit:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text:
+          $ref: "#/components/schemas/CommentText"
+    Report:
+      type: object
+      additionalProperties: false
+      properties:
+        reason:
+          description: plain text of up to 200 bytes of UTF-8
+          type: string
+          maxLength: 200
+    Verdict:
+      type: object
+      required: [status]
+      additionalProperties: false
+      properties:
+        status:
+          $ref: "#/components/schemas/CommentStatus"
+    Commenters:
+      description: >-
+        Who may comment. A follower has the scope `follows:` and the author's id, or the request says `follower`.
+      type: string
+      enum: ["on", "off", followers]
+    DeletedThreads:
+      description: a deleted comment with replies leaves a `marker`; with `hide`, its whole thread is gone
+      type: string
+      enum: [marker, hide]
+    CommentSettings:
+      type: object
+      required: [comments, approve_first, deleted, several_reactions]
+      properties:
+        comments:
+          $ref: "#/components/schemas/Commenters"
+        approve_first:
+          description: whether each new comment is `restricted` until the post's author approves it
+          type: boolean
+        deleted:
+          $ref: "#/components/schemas/DeletedThreads"
+        several_reactions:
+          description: whether a user may have several reactions; a post shows only the reactions of its current setting
+          type: boolean
+    CommentSettingsGiven:
+      description: "A missing member gets its default: `on`, false, `marker`, false."
+      type: object
+      additionalProperties: false
+      properties:
+        comments:
+          $ref: "#/components/schemas/Commenters"
+        approve_first:
+          type: boolean
+        deleted:
+          $ref: "#/components/schemas/DeletedThreads"
+        several_reactions:
+          type: boolean
+    UsersPage:
+      type: object
+      required: [users, next_cursor]
+      properties:
+        users:
+          type: array
+          items:
+            type: string
+        next_cursor:
+          $ref: "#/components/schemas/NextCursor"
+    HiddenWords:
+      type: object
+      required: [words]
+      additionalProperties: false
+      properties:
+        words:
+          description: words or phrases, 10,000 bytes in all; each has a letter, a digit or an emoji
+          type: array
+          maxItems: 200
+          items:
+            $ref: "#/components/schemas/Id"
     PostSettings:
       type: object
       required: [post, author, hide_count]
@@ -2284,6 +3543,24 @@ components:
           type: boolean
         by_session:
           $ref: "#/components/schemas/BySession"
+        reactions:
+          $ref: "#/components/schemas/ReactionCounts"
+        mine:
+          $ref: "#/components/schemas/OwnReactions"
+        several_reactions:
+          $ref: "#/components/schemas/SeveralReactions"
+        comment_count:
+          $ref: "#/components/schemas/CommentCount"
+        comments:
+          $ref: "#/components/schemas/BestComments"
+        shares:
+          $ref: "#/components/schemas/ShareCount"
+        shared:
+          description: only for a user
+          type: boolean
+        saved:
+          description: only for a user
+          type: boolean
     BySession:
       description: >-
         Present and true if only `Likewise-Session` knows the user's last tap. `liked` and `count` include that tap.
@@ -2666,12 +3943,17 @@ components:
             - /problems/insufficient-scope
             - /problems/foreign-request
             - /problems/work-required
+            - /problems/not-allowed
+            - /problems/comments-closed
+            - /problems/refused-by-filter
+            - /problems/held-by-filter
             - /problems/not-found
             - /problems/method-not-allowed
             - /problems/not-acceptable
             - /problems/request-timeout
             - /problems/not-liked
             - /problems/tap-in-flight
+            - /problems/conflict
             - /problems/audit-running
             - /problems/retire-elsewhere
             - /problems/backup-running
@@ -2888,6 +4170,8 @@ components:
         action:
           type: string
           enum: [like, unlike]
+        reaction:
+          $ref: "#/components/schemas/Reaction"
         key:
           description: the same as `Idempotency-Key`, for this user
           type: string

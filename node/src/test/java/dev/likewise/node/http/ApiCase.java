@@ -109,12 +109,17 @@ record ApiCase(String name, Supplier<RunningNode> node, Consumer<RunningNode> gi
 
     /** Is answered with a problem. */
     ApiCase refused(int status, String slug) {
-        return new ApiCase(name, node, given, call, new Outcome(status, slug, ""));
+        return refused(status, slug, "");
+    }
+
+    /** Is answered with a problem that names a parameter, header or member. */
+    ApiCase refused(int status, String slug, String field) {
+        return new ApiCase(name, node, given, call, new Outcome(status, slug, field));
     }
 
     /** Is answered with 400, as a parameter, header or member is wrong. */
     ApiCase refusedFor(String field) {
-        return new ApiCase(name, node, given, call, new Outcome(400, "bad-request", field));
+        return refused(400, "bad-request", field);
     }
 
     @Override

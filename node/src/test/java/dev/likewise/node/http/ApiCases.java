@@ -39,7 +39,13 @@ final class ApiCases {
 
     /** The first of each operation goes well and uses all that can be said there. */
     static Stream<ApiCase> byHand() {
-        return Stream.of(TapCases.all(), VisitorCases.all(), ReadCases.all(), AdminCases.all())
+        return Stream.of(
+                        TapCases.all(),
+                        VisitorCases.all(),
+                        ReadCases.all(),
+                        MarkCases.all(),
+                        CommentCases.all(),
+                        AdminCases.all())
                 .flatMap(cases -> cases);
     }
 

@@ -41,7 +41,8 @@ final class CloseBodies {
         Stream<ApiCase> others = Stream.of(
                 call.named("a body that is no object").sendingJson("[]").refusedFor("body"),
                 member(call, body, "surprise", "something else", JSON.createArrayNode())
-                        .refusedFor("surprise"));
+                        // A tap blames its whole body, because the body may mean the opposite of the request.
+                        .refusedFor(schema.endsWith("/Reacting") ? "body" : "surprise"));
         Stream<ApiCase> members = described.path("properties").propertyStream().flatMap(member -> {
             boolean needed = described
                     .path("required")

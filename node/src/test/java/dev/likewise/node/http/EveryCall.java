@@ -26,13 +26,20 @@ final class EveryCall {
                             .refused(401, "unauthorized")),
             new Rule(
                     "without the scope",
-                    op -> !isAdmin(op)
-                            && !isSocket(op)
-                            && !isForVisitors(op)
-                            && op.statuses().contains("403"),
+                    op -> op.isAnsweringWith(403, "Forbidden") && !op.template().equals("/v1/me/adopt"),
                     call -> call.on(TestNodes::withTokens)
                             .with("Authorization", token("other"))
                             .refused(403, "insufficient-scope")),
+            new Rule(
+                    "by a visitor",
+                    op -> op.isAnsweringWith(403, "NeedsAccount") || op.isAnsweringWith(403, "CommentRefused"),
+                    call -> call.on(TestNodes::withTokensAndVisitors)
+                            .with("Authorization", "Bearer " + VisitorCases.TOKEN)
+                            .refused(403, "insufficient-scope")),
+            new Rule(
+                    "that the filter refuses",
+                    op -> op.isAnsweringWith(403, "Filtered"),
+                    call -> call.on(() -> TestNodes.withSilentFilter("pass")).refused(403, "refused-by-filter")),
             new Rule(
                     "too soon",
                     op -> !isAdmin(op),
@@ -56,7 +63,7 @@ final class EveryCall {
             new Rule(
                     "by another method",
                     op -> true,
-                    call -> call.by("PATCH").undocumented().refused(405, "method-not-allowed")),
+                    call -> call.by("TRACE").undocumented().refused(405, "method-not-allowed")),
             new Rule(
                     "for a picture",
                     Operation::hasContent,
@@ -100,11 +107,6 @@ final class EveryCall {
 
     private static boolean isAdmin(Operation operation) {
         return operation.isTagged("admin");
-    }
-
-    /** These ask for no scope; their 403 has other reasons. */
-    private static boolean isForVisitors(Operation operation) {
-        return List.of("/v1/visitors", "/v1/me/adopt").contains(operation.template());
     }
 
     private static boolean isGet(Operation operation) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +22,11 @@ class FieldFuzzTest {
     private static final int INPUTS = Integer.getInteger("fuzz.fields", 50_000);
     /** As many are sent at once; below the number that a connection may leave unanswered. */
     private static final int PIPELINED = 32;
+
+    /** A comment of the user u under ann's post p. */
+    private static final String ID = CommentCases.id(0, 1);
+
+    private static final String COMMENT = "/v1/posts/p/comments/" + ID;
 
     private static final List<String> TARGETS = List.of(
             "POST /v1/posts/{}/likes?user={}",
@@ -39,6 +45,27 @@ class FieldFuzzTest {
             "PUT /v1/me/settings?user={}",
             "GET /v1/posts/{}/vector",
             "GET /v1/posts/{}/edges/{}",
+            "GET /v1/likes?posts=p,{}&with=comments,reactions,shares&user={}",
+            "GET /v1/posts/p/likes?with={}",
+            "POST /v1/posts/{}/comments?user={}",
+            "POST /v1/posts/p/comments?user={}",
+            "GET /v1/posts/p/comments?follows={}&user={}",
+            "GET /v1/posts/{}/comments?sort={}&limit={}&cursor={}",
+            "GET /v1/posts/p/comments/{}",
+            "GET " + COMMENT + "/replies?cursor={}",
+            "PATCH " + COMMENT + "?user=u",
+            "DELETE " + COMMENT + "?user={}",
+            "PUT " + COMMENT + "/like?user={}",
+            "PUT " + COMMENT + "/pin",
+            "POST " + COMMENT + "/reports?user={}",
+            "PUT " + COMMENT + "/status",
+            "GET /v1/moderation/queue?cursor={}",
+            "PUT /v1/posts/{}/comment-settings",
+            "PUT /v1/posts/{}/reactions/{}?user={}",
+            "PUT /v1/me/shares/{}?user={}",
+            "GET /v1/me/saves?user={}&cursor={}",
+            "PUT /v1/me/blocked/{}?user={}",
+            "PUT /v1/me/hidden-words?user=ann",
             "GET /v1/{}",
             "GET /{}?{}={}");
 
@@ -64,6 +91,23 @@ class FieldFuzzTest {
             "{\"hide_counts\":false}",
             "{\"user\":\"u\",\"post\":\"p\",\"action\":\"like\",\"key\":\"k\",\"age_ms\":5}\n{\"user\":\"v\",\"post\":\"p\",\"action\":\"unlike\"}",
             "");
+
+    /** By the end of the path. A random body would hardly ever get past the first check of these routes. */
+    private static final Map<String, String> FITTING_BODIES = Map.of(
+            "/comments",
+            "{\"text\":\"Yes, s.p.a.m!\",\"parent\":\"" + ID + "\"}",
+            "/" + ID,
+            "{\"text\":\"No, and 5p4m again.\"}",
+            "/reports",
+            "{\"reason\":\"it is spam\"}",
+            "/status",
+            "{\"status\":\"visible\"}",
+            "/comment-settings",
+            "{\"comments\":\"followers\",\"several_reactions\":true}",
+            "/hidden-words",
+            "{\"words\":[\"spam\",\"buy this now\"]}",
+            "/likes",
+            "{\"reaction\":\"❤️\"}");
 
     private static final List<String> PIECES = List.of(
             "%00",
@@ -106,6 +150,10 @@ class FieldFuzzTest {
         try (RunningNode running = new RunningNode();
                 BatchingThread sync = new BatchingThread()) {
             running.node.deliverBy(sync);
+            running.send("PUT", "/v1/posts/p/settings", "ann", "{\"author\":\"ann\",\"hide_count\":false}");
+            String first = "{\"text\":\"First!\",\"id\":\"" + ID + "\"}";
+            assertThat(running.send("POST", "/v1/posts/p/comments", "u", first).statusCode())
+                    .isEqualTo(201);
             for (int done = 0; done < INPUTS; done += PIPELINED) {
                 List<byte[]> requests = new ArrayList<>();
                 for (int i = 0; i < PIPELINED; i++) {
@@ -150,7 +198,7 @@ class FieldFuzzTest {
         }
         String type = TYPES.get(random.nextInt(TYPES.size()));
         head.append(type.isEmpty() ? "" : "Content-Type: " + type + "\r\n");
-        byte[] body = target.startsWith("GET") ? new byte[0] : body();
+        byte[] body = target.startsWith("GET") ? new byte[0] : body(target);
         head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
         byte[] front = head.toString().getBytes(StandardCharsets.ISO_8859_1);
         return ByteBuffer.allocate(front.length + body.length)
@@ -168,8 +216,10 @@ class FieldFuzzTest {
                 .replace("{}", "");
     }
 
-    private byte[] body() {
-        StringBuilder text = new StringBuilder(BODIES.get(random.nextInt(BODIES.size())));
+    private byte[] body(String target) {
+        String any = BODIES.get(random.nextInt(BODIES.size()));
+        String end = target.replaceFirst("\\?.*", "").replaceFirst(".*/", "/");
+        StringBuilder text = new StringBuilder(random.nextInt(4) == 0 ? any : FITTING_BODIES.getOrDefault(end, any));
         for (int n = random.nextInt(3); n > 0; n--) {
             int at = random.nextInt(text.length() + 1);
             text.replace(at, Math.min(text.length(), at + random.nextInt(4)), anything());

@@ -69,6 +69,17 @@ final class Givens {
                 "application/json");
     }
 
+    static void severalReactions(RunningNode running) {
+        running.send("PUT", "/v1/posts/p1/comment-settings", "ann", "{\"several_reactions\":true}");
+    }
+
+    /** u1 has done all that a feed shows of p1. */
+    static void discussed(RunningNode running) {
+        running.send("PUT", "/v1/me/likes/p1", "u1", "{\"reaction\":\"❤️\"}");
+        running.send("POST", "/v1/posts/p1/comments", "u1", "{\"text\":\"Nice!\"}");
+        running.send("PUT", "/v1/me/shares/p1", "u1", "");
+    }
+
     /** What the other region wrote won over a like here. */
     static void corrected(RunningNode running) {
         running.node.events.correction(0, RegisterKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));

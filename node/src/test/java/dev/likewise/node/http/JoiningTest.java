@@ -3,6 +3,8 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,13 @@ class JoiningTest {
                 "/v1/me/likes/p?user=u",
                 "/v1/posts/p/settings",
                 "/v1/me/settings?user=u",
+                "/v1/posts/p/comments",
+                "/v1/posts/p/comment-settings",
+                "/v1/moderation/queue",
+                "/v1/me/shares?user=u",
+                "/v1/me/saves?user=u",
+                "/v1/me/blocked?user=u",
+                "/v1/me/hidden-words?user=u",
                 "/v1/posts/p/likes/stream",
                 "/v1/likes/stream?posts=p"
             })
@@ -52,9 +61,31 @@ class JoiningTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1/ping", "/v1/regions", "/v1/posts/p/vector", "/v1/posts/p/edges/u", "/v1/events"})
+    @ValueSource(
+            strings = {
+                "/v1/ping",
+                "/v1/regions",
+                "/v1/reactions",
+                "/v1/posts/p/vector",
+                "/v1/posts/p/edges/u",
+                "/v1/events"
+            })
     void whatIsOfThisNodeIs(String path) {
         assertThat(running.get(path).statusCode()).isBetween(200, 204);
+    }
+
+    /** A comment that the node lacks would be a 404, and a block that it lacks would let a user write. */
+    @Test
+    void noRouteOfCommentsOrMarksIsServed() {
+        List<ApiCase> cases = Stream.concat(CommentCases.all(), MarkCases.all())
+                .filter(line -> !line.operation().equals("GET /v1/reactions"))
+                .toList();
+        for (ApiCase line : ApiCases.firsts(cases).values()) {
+            RawClient.Answer answer = ApiDriver.HTTP_1_1.ask(
+                    line.call().admin() ? running.http.adminAddress() : running.http.httpAddress(), line.call());
+
+            assertThat(answer.body()).as(line.operation()).contains("/problems/not-readable", "joining");
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.likewise.node.config.Settings.CommentSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,10 +43,18 @@ class LiveSchemaTest {
     void whatIsCloseToAnExampleIsRefusedByBoth() {
         try (RunningNode running = new RunningNode()) {
             examples().flatMap(LiveSchemaTest::closeTo).forEach(close -> {
-                boolean documented = SocketSchema.complaintsOfClient(close).isEmpty();
+                boolean documented = SocketSchema.complaintsOfClient(close).isEmpty() && hasNoUnknownReaction(close);
                 assertThat(isTaken(running, close)).as(close.toString()).isEqualTo(documented);
             });
         }
+    }
+
+    /** The names of reactions are a setting, so the schema cannot list them. */
+    private static boolean hasNoUnknownReaction(JsonNode message) {
+        return !message.has("reaction")
+                || CommentSettings.DEFAULT
+                        .reactionNames()
+                        .contains(message.get("reaction").asText());
     }
 
     private static Stream<JsonNode> closeTo(JsonNode example) {
@@ -57,6 +66,7 @@ class LiveSchemaTest {
                 close.add(with(example, name, SocketClient.read(value)));
             }
         });
+        close.add(with(example, "reaction", SocketClient.read("\"❤️\"")));
         close.add(with(example, "more", SocketClient.read("1")));
         return close.stream();
     }

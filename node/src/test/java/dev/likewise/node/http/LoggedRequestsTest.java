@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.auth.TestTokens;
@@ -9,16 +10,21 @@ import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever clients send, neither users nor posts nor tokens are in the log at INFO and above. */
+/** Whatever clients send, neither users nor posts nor tokens nor their words are in the log at INFO and above. */
 class LoggedRequestsTest {
     private static final String USER = "zq7-ann-of-the-log";
     private static final String POST = "zq7-sunrise-of-the-log";
     private static final String LIKES = "/v1/posts/" + POST + "/likes";
+    private static final String COMMENTS = "/v1/posts/" + POST + "/comments";
+    private static final String WORDS = "zq7-words-of-the-log";
     private static final String WHO = "?user=" + USER;
 
     private final CapturedLog log = new CapturedLog();
@@ -106,6 +112,57 @@ class LoggedRequestsTest {
             }
         }
         isClean();
+    }
+
+    @Test
+    void commentsReasonsAndHiddenWords() {
+        String id = CommentCases.id(0, 1);
+        try (RunningNode running = new RunningNode()) {
+            answers(running.send("POST", COMMENTS, USER, "{\"id\":\"" + id + "\",\"text\":\"" + WORDS + "\"}"), 201);
+            writeWords(running, id, WORDS, 201, 200, 204, 200);
+            writeWords(running, id, WORDS + "\\u0000", 400, 400, 400, 400);
+            writeWords(running, id, WORDS + "\"" + WORDS, 400, 400, 400, 400);
+            answers(running.get(COMMENTS), 200);
+            answers(running.get("/v1/moderation/queue"), 200);
+            running.node.failing = true;
+            writeWords(running, id, WORDS, 503, 503, 503, 503);
+            running.node.readFault = new IllegalArgumentException("a bug that quotes " + WORDS);
+            writeWords(running, id, WORDS, 500, 500, 500, 503);
+            answers(running.get(COMMENTS), 500);
+        }
+        assertThat(log.lines()).anyMatch(line -> line.contains("A request failed"));
+        isClean(WORDS);
+    }
+
+    /** Sends words as a comment, an edit, a reason and a hidden word, and expects these four statuses. */
+    private static void writeWords(RunningNode running, String id, String words, int... statuses) {
+        String text = "{\"text\":\"" + words + "\"}";
+        String comment = COMMENTS + "/" + id;
+        answers(running.send("POST", COMMENTS, USER, text), statuses[0]);
+        answers(running.send("PATCH", comment, USER, text), statuses[1]);
+        answers(running.send("POST", comment + "/reports", USER, "{\"reason\":\"" + words + "\"}"), statuses[2]);
+        answers(running.send("PUT", "/v1/me/hidden-words", USER, "{\"words\":[\"" + words + "\"]}"), statuses[3]);
+    }
+
+    @Test
+    void aFilterThatAnswersWithTheQuestion() throws IOException {
+        HttpServer filter = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        filter.createContext("/", exchange -> {
+            try (exchange) {
+                byte[] question = exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(question);
+            }
+        });
+        filter.start();
+        try (RunningNode running =
+                TestNodes.withFilter("http://127.0.0.1:" + filter.getAddress().getPort(), "refuse")) {
+            answers(running.send("POST", COMMENTS, USER, "{\"text\":\"" + WORDS + "\"}"), 403);
+        } finally {
+            filter.stop(0);
+        }
+        assertThat(log.lines()).anyMatch(line -> line.contains("filter-url gave no verdict"));
+        isClean(WORDS);
     }
 
     @Test

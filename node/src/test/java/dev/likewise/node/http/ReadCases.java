@@ -1,11 +1,14 @@
 package dev.likewise.node.http;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads of the public port and settings, as they go well and as only they can go wrong. */
 final class ReadCases {
     private static final String SESSION = "Likewise-Session";
+    private static final String WITH_ALL = "with=reactions,comments,shares";
     /** Where the lists of {@link Givens#likedByThree} go on behind u1 and behind p2. */
     private static final String LIKERS_CURSOR = "AXUxLMuL3dn6PNo";
 
@@ -29,7 +32,13 @@ final class ReadCases {
         String template = "/v1/posts/{post}/likes";
         ApiCase count = ApiCase.of("a count", "GET", template, "/v1/posts/p1/likes");
         ApiCase mine = forUser(count.named("a count for a user").to("/v1/posts/p1/likes?user=u1"));
+        ApiCase feed = mine.named("a count with all else").to("/v1/posts/p1/likes?user=u1&" + WITH_ALL);
         return List.of(
+                feed.after(Givens::discussed),
+                feed.named("a count with several reactions").after(Givens::severalReactions),
+                feed.named("a hidden count with all else")
+                        .after(Givens::discussed)
+                        .after(Givens::hidden),
                 mine.after(Givens::likedByThree),
                 count.after(Givens::likedByThree),
                 count.named("a high count").after(Givens::likedByMany),
@@ -47,11 +56,22 @@ final class ReadCases {
                 .sendingJson("{\"posts\":[\"p1\",\"p2\"]}");
         ApiCase liked = ApiCase.of("what is liked", "GET", "/v1/me/liked", "/v1/me/liked?posts=p1,p2&user=u1");
         return List.of(
+                mine.named("counts with reactions and shares")
+                        .to("/v1/likes?posts=p1,p2&user=u1&with=reactions,shares")
+                        .after(Givens::severalReactions),
+                mine.named("a feed").to("/v1/likes?posts=p1,p2&" + WITH_ALL).after(Givens::discussed),
+                counts.named("a feed of too many posts")
+                        .to("/v1/likes?with=comments&posts="
+                                + IntStream.rangeClosed(1, 51)
+                                        .mapToObj(n -> "p" + n)
+                                        .collect(Collectors.joining(",")))
+                        .refusedFor("posts"),
                 mine.after(Givens::liked),
                 counts,
                 counts.named("hidden counts").after(Givens::hidden),
                 mine.named("unwanted counts").after(Givens::unwanted),
                 mine.named("counts that only the session knows").with(SESSION, Givens.AHEAD),
+                forUser(lookup.named("a lookup with reactions").to("/v1/likes:lookup?user=u1&with=reactions")),
                 forUser(lookup.named("a lookup for a user").to("/v1/likes:lookup?user=u1"))
                         .after(Givens::liked),
                 lookup,

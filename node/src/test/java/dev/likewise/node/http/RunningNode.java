@@ -132,6 +132,11 @@ final class RunningNode implements AutoCloseable {
         return call("GET", uri(pathAndQuery), "", headers);
     }
 
+    /** A user's call of the public port. The body is JSON, or empty. */
+    HttpResponse<String> send(String method, String path, String user, String json) {
+        return call(method, uri(path), json, "X-User-Id", user, "Content-Type", "application/json");
+    }
+
     HttpResponse<String> like(String post, String user, String... headers) {
         return tap("POST", post, user, headers);
     }

@@ -12,6 +12,7 @@ final class TapCases {
     private static final String IN_2099 = "4070908800000";
 
     private static final String SESSION = "Likewise-Session";
+    private static final String HEART = "{\"reaction\":\"❤️\"}";
 
     private TapCases() {}
 
@@ -32,8 +33,12 @@ final class TapCases {
     }
 
     private static ApiCase full(String name, String method, String template, String path) {
-        return ApiCase.of(name, method, template, byU1(path))
-                .with("X-User-Id", "u1")
+        return withAllHeaders(ApiCase.of(name, method, template, byU1(path)));
+    }
+
+    /** By u1, under the key k. */
+    static ApiCase withAllHeaders(ApiCase tap) {
+        return tap.with("X-User-Id", "u1")
                 .with(SESSION, Givens.EMPTY_SESSION)
                 .with(LATE, "0")
                 .with("Likewise-Tap-Time", IN_2099)
@@ -43,9 +48,18 @@ final class TapCases {
     private static List<ApiCase> likes(String method, String template, String path) {
         ApiCase full = full("a like with all there is", method, template, path).gives(201);
         ApiCase like = ApiCase.of("a like", method, template, byU1(path)).gives(201);
+        ApiCase reaction = like.sendingJson(HEART);
         return List.of(
-                full,
+                full.sendingJson(HEART),
                 like,
+                reaction.named("another reaction").after(Givens::liked).gives(200),
+                reaction.named("a reaction without counts").after(Givens::hidden),
+                reaction.named("a reaction where there are several")
+                        .after(Givens::severalReactions)
+                        .refused(409, "conflict", "reaction"),
+                like.named("an unknown reaction")
+                        .sendingJson("{\"reaction\":\"meh\"}")
+                        .refusedFor("reaction"),
                 like.named("a second like").after(Givens::liked).gives(200),
                 like.named("a late like")
                         .after(Givens::likedElsewhereLater)
@@ -96,6 +110,7 @@ final class TapCases {
                 full,
                 unlike,
                 unlike.named("an unlike").after(Givens::liked),
+                unlike.named("an unlike with a reaction").sendingJson(HEART).refusedFor("reaction"),
                 strict.refused(409, "not-liked"),
                 strict.named("a strict unlike that comes again")
                         .with(KEY, "k")
@@ -116,6 +131,8 @@ final class TapCases {
         return List.of(
                 batch.sending(
                         "application/x-ndjson", line + "{\"user\":\"u2\",\"post\":\"p1\",\"action\":\"unlike\"}\n"),
+                batch.named("a batch with a reaction")
+                        .sending("application/x-ndjson", line.replace("}", ",\"reaction\":\"❤️\"}")),
                 batch.named("a batch that is already in").after(Givens::keyUsed).sending("application/x-ndjson", line),
                 batch.named("a batch whose lines are wrong")
                         .sending("application/x-ndjson", line)

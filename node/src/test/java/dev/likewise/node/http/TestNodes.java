@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
@@ -22,6 +23,8 @@ final class TestNodes {
     private static final Path ADMIN_TOKEN = file("a-token-without-spaces");
 
     static final Path VISITOR_KEY = file("v".repeat(32));
+    private static final JwtSettings JWT =
+            new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
 
     private TestNodes() {}
 
@@ -77,10 +80,40 @@ final class TestNodes {
     }
 
     static RunningNode withTokens(Timeouts timeouts) {
-        JwtSettings jwt =
-                new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
         return new RunningNode(TestSettings.with(
-                new AuthSettings(Optional.of(jwt), LikersVisibility.SCOPE, Optional.empty()), timeouts));
+                new AuthSettings(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()), timeouts));
+    }
+
+    /** That believes the tokens of accounts and of visitors, and no names. */
+    static RunningNode withTokensAndVisitors() {
+        AuthSettings.Visitors visitors = new AuthSettings.Visitors(VISITOR_KEY, false, 3_600_000, 0, false);
+        return with(
+                new AuthSettings(Optional.of(JWT), LikersVisibility.USERS, Optional.empty(), Optional.of(visitors)),
+                RateSettings.OFF);
+    }
+
+    /**
+     * Whose filter never answers, so it refuses all likes.
+     *
+     * @param late what happens to comments, as in {@code filter-late}
+     */
+    static RunningNode withSilentFilter(String late) {
+        return withFilter("http://127.0.0.1:1/", late);
+    }
+
+    /** That asks a filter about comments and likes. */
+    static RunningNode withFilter(String url, String late) {
+        CommentSettings usual = CommentSettings.DEFAULT;
+        return new RunningNode(TestSettings.with(new CommentSettings(
+                usual.reactions(),
+                usual.editMillis(),
+                0,
+                0,
+                Optional.of(url),
+                Optional.empty(),
+                2_000,
+                late,
+                "refuse")));
     }
 
     /** That believes names, and has visitors too, as under {@code dev}. */

@@ -53,14 +53,20 @@ final class TestSettings {
     }
 
     static HttpSettings with(AuthSettings auth, RateSettings rates) {
-        return with(auth, rates, QUICK, Timeouts.DEFAULT);
+        return with(auth, rates, QUICK, Timeouts.DEFAULT, CommentSettings.DEFAULT);
     }
 
     static HttpSettings with(AuthSettings auth, Timeouts timeouts) {
-        return with(auth, RateSettings.OFF, QUICK, timeouts);
+        return with(auth, RateSettings.OFF, QUICK, timeouts, CommentSettings.DEFAULT);
     }
 
-    private static HttpSettings with(AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts) {
+    /** As usual, but for comments and the filter. */
+    static HttpSettings with(CommentSettings comments) {
+        return with(AuthSettings.NONE, RateSettings.OFF, QUICK, Timeouts.DEFAULT, comments);
+    }
+
+    private static HttpSettings with(
+            AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts, CommentSettings comments) {
         HttpSettings usual = usual();
         return new HttpSettings(
                 FREE,
@@ -79,7 +85,7 @@ final class TestSettings {
                 usual.drainMillis(),
                 auth,
                 rates,
-                CommentSettings.DEFAULT,
+                comments,
                 false);
     }
 
@@ -109,7 +115,7 @@ final class TestSettings {
 
     /** As usual, but for how counts are pushed. */
     static HttpSettings with(LiveSettings live) {
-        return with(AuthSettings.NONE, RateSettings.OFF, live, Timeouts.DEFAULT);
+        return with(AuthSettings.NONE, RateSettings.OFF, live, Timeouts.DEFAULT, CommentSettings.DEFAULT);
     }
 
     static HttpSettings with(Limits limits, Timeouts timeouts, List<String> corsOrigins) {

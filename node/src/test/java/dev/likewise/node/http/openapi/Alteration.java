@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record Alteration(String what, String hint, ApiDocument document) {
     private static final String SURPRISE = "surprise";
-    private static final Pattern OPERATION = Pattern.compile("/paths/[^/]+/(get|put|post|delete)");
+    private static final Pattern OPERATION = Pattern.compile("/paths/[^/]+/(get|put|post|patch|delete)");
     private static final Pattern PATH = Pattern.compile("/paths/[^/]+");
     /** What is documented, but may come with any answer. */
     private static final Set<String> ANYWHERE = Set.of("Vary", "Cache-Control");

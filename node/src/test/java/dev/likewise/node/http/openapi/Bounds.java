@@ -22,7 +22,13 @@ public final class Bounds {
 
     /** What a parameter may not be, as text, by what is wrong. */
     public Map<String, String> beyond(Parameter parameter) {
-        return texts(beyond(document.at(parameter.schema())));
+        JsonNode schema = document.at(parameter.schema());
+        Map<String, String> texts = texts(beyond(schema));
+        if (schema.has("items") && !schema.has("minItems")) {
+            // One empty item reads as an empty list.
+            texts.values().removeIf(String::isEmpty);
+        }
+        return texts;
     }
 
     /** What a parameter may be; for numbers and lists only, as other texts mean something. */

@@ -101,6 +101,11 @@ public final class Operation {
         return statuses().contains(listed) && content(answer(listed)).containsKey(media);
     }
 
+    /** Whether a status of its list refers to the shared response with this name. */
+    public boolean isAnsweringWith(int status, String name) {
+        return answer(String.valueOf(status)).equals("/components/responses/" + name);
+    }
+
     /** Whether answers that are no problems have a body. */
     public boolean hasContent() {
         return statuses().stream()

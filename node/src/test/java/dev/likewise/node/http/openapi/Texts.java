@@ -51,7 +51,7 @@ final class Texts {
     /** Split at commas, encoded or not. */
     private static ArrayNode list(String text) {
         ArrayNode list = NODES.arrayNode();
-        for (String item : decoded(text).split(",", -1)) {
+        for (String item : text.isEmpty() ? new String[0] : decoded(text).split(",", -1)) {
             list.add(item);
         }
         return list;

@@ -168,6 +168,7 @@ final class CommentCases {
                 mine.named("the first of two comments")
                         .after(written("u3", fresh))
                         .to(UNDER_P1 + "?sort=new&limit=1"),
+                mine.named("comments for a user who follows nobody").to(UNDER_P1 + "?follows="),
                 page.named("no comments"),
                 page.named("the marker of a deleted comment")
                         .after(written("u1", top))

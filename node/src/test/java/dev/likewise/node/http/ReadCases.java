@@ -39,6 +39,7 @@ final class ReadCases {
                 feed.named("a hidden count with all else")
                         .after(Givens::discussed)
                         .after(Givens::hidden),
+                count.named("a count with nothing else").to("/v1/posts/p1/likes?with="),
                 mine.after(Givens::likedByThree),
                 count.after(Givens::likedByThree),
                 count.named("a high count").after(Givens::likedByMany),

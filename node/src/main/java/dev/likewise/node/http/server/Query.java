@@ -41,17 +41,20 @@ public final class Query {
         return values.isEmpty() ? null : values.get(0);
     }
 
-    /** Whether a parameter is there. */
+    /** Whether a parameter is there, and not empty. Generated clients send an empty list as {@code name=}. */
     public boolean has(String name) {
-        return !values(name).isEmpty();
+        return values(name).stream().anyMatch(value -> !value.isEmpty());
     }
 
     /**
-     * The words in a list, such as {@code with=a,b}; empty without the parameter.
+     * The words in a list, such as {@code with=a,b}; empty if the parameter is missing or empty.
      *
      * @throws ProblemException 400 if a word is not known
      */
     public Set<String> words(String name, List<String> known) {
+        if (!has(name)) {
+            return Set.of();
+        }
         Set<String> words = new LinkedHashSet<>();
         values(name).forEach(value -> words.addAll(List.of(value.split(",", -1))));
         if (!known.containsAll(words)) {

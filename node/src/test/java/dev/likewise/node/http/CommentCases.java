@@ -136,7 +136,7 @@ final class CommentCases {
                         .refusedFor("id"),
                 add.named("a reply to nothing")
                         .sendingJson("{\"text\":\"Hi\",\"parent\":\"" + top + "\"}")
-                        .refused(404, "not-found"),
+                        .refused(404, "not-found", "parent"),
                 add.named("a blank comment").sendingJson("{\"text\":\" \\n\"}").refusedFor("text"),
                 add.named("a comment with an escape")
                         .sendingJson("{\"text\":\"\\u001b[2J\"}")

@@ -187,13 +187,22 @@ final class Discussion {
      * @throws ProblemException 404; 503 if the viewer's session knows the comment, and it has not arrived here yet
      */
     Row require(String id, Predicate<Row> wanted) {
+        return findArrived(id).filter(wanted).orElseThrow(Discussion::notFound);
+    }
+
+    /**
+     * As {@link #find}.
+     *
+     * @throws ProblemException 503 if the viewer's session knows the comment, and it has not arrived here yet
+     */
+    Optional<Row> findArrived(String id) {
         Optional<Row> row = find(id);
         Session.Tap own = session.tapOn(inSession(id));
         if (row.isEmpty() && own != null && own.liked()) {
             throw new ProblemException(ProblemType.NOT_READABLE, "the comment has not arrived in this region yet")
                     .retryAfter(1);
         }
-        return row.filter(wanted).orElseThrow(Discussion::notFound);
+        return row;
     }
 
     static ProblemException notFound() {

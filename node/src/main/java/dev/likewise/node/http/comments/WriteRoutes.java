@@ -164,7 +164,11 @@ final class WriteRoutes {
     private void add(Addition addition, String id, Optional<Receipt> receipt, Responder responder) {
         Discussion discussion = addition.discussion();
         String user = discussion.viewer();
-        Optional<Row> parent = addition.parent().map(answered -> discussion.require(answered, discussion::sees));
+        Optional<Row> parent = addition.parent()
+                .map(answered -> discussion
+                        .findArrived(answered)
+                        .filter(discussion::sees)
+                        .orElseThrow(WriteRoutes::noParent));
         RegisterKey key = new RegisterKey(
                 parent.map(row -> Subject.replies(row.top())).orElseGet(() -> Subject.comments(discussion.post())), id);
         String mention =
@@ -205,6 +209,10 @@ final class WriteRoutes {
         return ModerationRoutes.needsVerdict(status)
                 ? List.of(Write.set(ModerationRoutes.queueKey(id), true))
                 : List.of();
+    }
+
+    private static ProblemException noParent() {
+        return ProblemException.field(ProblemType.NOT_FOUND, PARENT, "parent: no such comment under this post");
     }
 
     private static ProblemException idTaken() {

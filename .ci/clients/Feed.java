@@ -1,11 +1,13 @@
 import java.util.List;
 import org.openapitools.client.ApiClient;
 import org.openapitools.client.ApiException;
+import org.openapitools.client.api.CommentsApi;
 import org.openapitools.client.api.LikesApi;
 import org.openapitools.client.model.Counts;
+import org.openapitools.client.model.NewComment;
 import org.openapitools.client.model.Tap;
 
-/** Likes two posts and reads a page of a feed, with the client that openapi-generator wrote. */
+/** Likes two posts, comments, and reads a page of a feed, with the client that openapi-generator wrote. */
 class Feed {
     public static void main(String[] args) throws ApiException {
         LikesApi likes = new LikesApi(new ApiClient().setBasePath(args[0]));
@@ -24,6 +26,17 @@ class Feed {
                 "a post that nobody likes has 0",
                 page.getPosts().get("java nobody").getCount() == 0);
         hold("a time is a time", page.getAsOf().toEpochSecond() > 0);
+
+        new CommentsApi(likes.getApiClient())
+                .addComment("java/one", new NewComment().text("Nice!"))
+                .user("bob")
+                .execute();
+        Counts feed = likes.counts(List.of("java/one"))
+                .with(List.of("reactions", "comments"))
+                .execute();
+        hold(
+                "the feed has the comment",
+                feed.getPosts().get("java/one").getComments().get(0).getText().equals("Nice!"));
     }
 
     private static void hold(String what, boolean right) {

@@ -1,5 +1,5 @@
-// Likes two posts and reads a page of a feed, with the client that openapi-generator wrote into `generated`.
-import { Configuration, LikesApi } from './generated';
+// Likes two posts, comments, and reads a page of a feed, with the client that openapi-generator wrote into `generated`.
+import { CommentsApi, Configuration, LikesApi } from './generated';
 
 declare const process: { argv: string[] };
 
@@ -19,6 +19,13 @@ async function main(basePath: string) {
     hold('his is not hers', page.posts['ts two'].count === 1 && page.posts['ts two'].liked === false);
     hold('a post that nobody likes has 0', page.posts['ts nobody'].count === 0);
     hold('a time is a time', page.asOf instanceof Date && page.asOf.getTime() > 0);
+
+    const comments = new CommentsApi(new Configuration({ basePath }));
+    const written = await comments.addComment({ post: 'ts/one', user: 'bob', newComment: { text: 'Nice!' } });
+    await likes.like({ post: 'ts/one', user: 'ann', reacting: { reaction: '❤️' } });
+    const post = (await likes.counts({ posts: ['ts/one'], _with: ['reactions', 'comments'] })).posts['ts/one'];
+    hold('the feed has both', post.reactions?.['❤️'] === 1 && post.comments?.[0].id === written.id);
+    hold('an empty list is a list', (await comments.comments({ post: 'ts/one', follows: [] })).count === 1);
 }
 
 void main(process.argv[2]);

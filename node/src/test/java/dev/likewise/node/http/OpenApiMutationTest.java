@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 class OpenApiMutationTest {
     private static ApiDocument document;
     private static List<Exchange> exchanges;
+    /** The few calls that meet all of the document. Each of the many altered documents is checked against these. */
+    private static List<Exchange> needed;
 
     @BeforeAll
     static void drive() {
@@ -25,6 +27,9 @@ class OpenApiMutationTest {
         exchanges = DrivenApi.once().exchanges().stream()
                 .filter(exchange -> exchange.name().endsWith("HTTP_1_1"))
                 .toList();
+        Coverage whole = new Coverage(document);
+        needed = exchanges.stream().filter(whole::note).toList();
+        assertThat(whole.missing()).isEmpty();
     }
 
     @Test
@@ -33,7 +38,7 @@ class OpenApiMutationTest {
                 .filter(less -> {
                     AnswerRules answers = new AnswerRules(less.document());
                     RequestRules requests = new RequestRules(less.document());
-                    return exchanges.stream()
+                    return needed.stream()
                             .filter(less::concerns)
                             .allMatch(each -> answers.complaints(each).isEmpty()
                                     && requests.complaints(each).isEmpty());
@@ -47,7 +52,7 @@ class OpenApiMutationTest {
         List<Alteration> unnoticed = Alteration.more(document).parallelStream()
                 .filter(more -> {
                     Coverage coverage = new Coverage(more.document());
-                    exchanges.forEach(coverage::note);
+                    needed.forEach(coverage::note);
                     return coverage.missing().isEmpty();
                 })
                 .toList();

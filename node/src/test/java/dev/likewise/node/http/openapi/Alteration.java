@@ -117,6 +117,9 @@ public record Alteration(String what, String hint, ApiDocument document) {
 
     /** Whether an exchange may have to do with the place. */
     public boolean concerns(Exchange exchange) {
+        if (what.startsWith("/paths/")) {
+            return what.startsWith(Pointers.down("/paths", exchange.request().template()) + "/");
+        }
         return exchange.answer().body().contains(hint)
                 || exchange.request().body().contains(hint);
     }

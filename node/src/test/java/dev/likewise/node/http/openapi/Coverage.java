@@ -21,8 +21,9 @@ public final class Coverage {
         this.asked = new Members(document);
     }
 
-    /** Takes note of a call that keeps to the rules. */
-    public void note(Exchange exchange) {
+    /** Takes note of a call that keeps to the rules, and returns whether it has met something new. */
+    public boolean note(Exchange exchange) {
+        int before = met();
         Optional<Operation> operation = document.operation(exchange.request().operation());
         if (operation.isEmpty()) {
             noteHeaders(AnswerRules.UNDOCUMENTED, exchange.answer());
@@ -32,6 +33,11 @@ public final class Coverage {
                 noteRequest(operation.get(), exchange.request());
             }
         }
+        return met() > before;
+    }
+
+    private int met() {
+        return seen.size() + answered.found().size() + asked.found().size();
     }
 
     private void noteAnswer(Operation operation, Exchange exchange) {

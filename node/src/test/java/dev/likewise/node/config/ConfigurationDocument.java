@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.Settings.AuditSettings;
+import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
@@ -55,6 +56,7 @@ final class ConfigurationDocument {
             Map.entry(ReplicationSettings.class, "Replication"),
             Map.entry(ServingSettings.class, "Serving HTTP"),
             Map.entry(LiveSettings.class, "Live counts"),
+            Map.entry(CommentSettings.class, "Comments and reactions"),
             Map.entry(LogSettings.class, "Logs"));
 
     private ConfigurationDocument() {}

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record Alteration(String what, String hint, ApiDocument document) {
     private static final String SURPRISE = "surprise";
-    private static final Pattern OPERATION = Pattern.compile("/paths/[^/]+/(get|put|post|delete)");
+    private static final Pattern OPERATION = Pattern.compile("/paths/[^/]+/(get|put|post|patch|delete)");
     private static final Pattern PATH = Pattern.compile("/paths/[^/]+");
     /** What is documented, but may come with any answer. */
     private static final Set<String> ANYWHERE = Set.of("Vary", "Cache-Control");
@@ -117,6 +117,9 @@ public record Alteration(String what, String hint, ApiDocument document) {
 
     /** Whether an exchange may have to do with the place. */
     public boolean concerns(Exchange exchange) {
+        if (what.startsWith("/paths/")) {
+            return what.startsWith(Pointers.down("/paths", exchange.request().template()) + "/");
+        }
         return exchange.answer().body().contains(hint)
                 || exchange.request().body().contains(hint);
     }

@@ -1181,8 +1181,8 @@ paths:
       tags: [comments]
       summary: Replace the text of the user's own comment.
       description: |
-        Possible for `comment-edit-time` after the comment's time. The new text passes the same checks as a new comment.
-        An edit can hide a comment, but never makes one visible.
+        Possible for a visible comment, and for `comment-edit-time` after its time. The new text passes the same checks
+        as a new comment, so an edit can hide a comment.
       requestBody:
         required: true
         content:
@@ -2982,7 +2982,7 @@ components:
     CommentRefused:
       description: |
         `comments-closed`: the post takes no comments of this user. `refused-by-filter`: the site's filter has refused
-        the text. `not-allowed`: it is another user's comment, or the time to edit it is over. `insufficient-scope`: the
+        the text. `not-allowed`: it is another user's comment, or it cannot be edited now. `insufficient-scope`: the
         user is a visitor, or says `follower` without the scope `posts:write`.
       headers:
         WWW-Authenticate:
@@ -3490,6 +3490,7 @@ components:
       description: |
         `parent` is the comment that this one answers. A reply to a reply goes under the same top comment. The time in
         `id` may be up to one minute ahead, and up to `tap-age-limit` old. Without `id`, the node makes one.
+        Go on with the id in the answer: only a caller with the scope `posts:write` keeps the id that it has sent.
       type: object
       required: [text]
       additionalProperties: false

@@ -138,7 +138,7 @@ export class Comment {
       reply: isVisible && this.#list.mayWrite,
       approve: isHost && data.status === 'restricted',
       pin: isHost && isVisible && !this.#top,
-      edit: isOwn && !isGone,
+      edit: isOwn && isVisible,
       delete: (isOwn || isHost) && !isGone,
       report: user !== null && !isOwn && isVisible && !this.#isReported,
     };

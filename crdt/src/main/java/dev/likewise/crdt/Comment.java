@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A comment, and the four ways to change one. A comment is one register: its status is the register's kind, and all
+ * A comment, and the ways to change one. A comment is one register: its status is the register's kind, and all
  * else is the body. So the counting rule counts the comments of each status exactly.
  *
  * <p>The ranks decide between changes that did not know of each other (ADR 0034):
  *
  * <pre>
- * deleted  wins over  the later verdict  wins over  edited  wins over  added
+ * deleted  wins over  the later verdict  wins over  approved  wins over  edited  wins over  added
  * </pre>
  *
  * @param author empty if the comment is deleted
@@ -123,11 +123,8 @@ public record Comment(Status status, String author, String text, String mention,
         return (old, stamp) -> living(old)
                 .filter(held -> held.author.equals(author))
                 .map(held -> {
-                    boolean hides = held.status == Status.VISIBLE && earned != Status.VISIBLE;
-                    Status status = hides ? earned : held.status;
-                    long rank = hides
-                            ? verdict(old, stamp)
-                            : Math.max(EDITED, old.body().rank());
+                    Status status = held.status == Status.VISIBLE ? earned : held.status;
+                    long rank = Math.max(EDITED, old.body().rank());
                     return new Comment(
                                     status,
                                     author,
@@ -143,8 +140,14 @@ public record Comment(Status status, String author, String text, String mention,
         return (old, stamp) -> living(old)
                 .map(held -> status == Status.DELETED
                         ? CountingRule.tap(old, 1, status.kind(), Body.ERASED, old.since(), stamp)
-                        : new Comment(status, held.author, held.text, held.mention, held.editedMillis)
-                                .replace(old, verdict(old, stamp), stamp));
+                        : held.with(status).replace(old, verdict(old, stamp), stamp));
+    }
+
+    /** Makes a restricted comment visible. It wins over edits, but not over a moderator's verdict that it did not know. */
+    public static Change approve() {
+        return (old, stamp) -> living(old)
+                .filter(held -> held.status == Status.RESTRICTED)
+                .map(held -> held.with(Status.VISIBLE).replace(old, nextRank(old), stamp));
     }
 
     /** Deletes a comment, if this user has written it. */
@@ -182,9 +185,15 @@ public record Comment(Status status, String author, String text, String mention,
 
     /** The rank of a verdict is its time. So the later of two verdicts wins, whatever edits follow them. */
     private static long verdict(Register old, Stamp stamp) {
-        return Math.min(
-                Body.FINAL - 1,
-                Math.max(stamp.time().packed(), Math.max(EDITED, old.body().rank()) + 1));
+        return Math.max(nextRank(old), Math.min(Body.FINAL - 1, stamp.time().packed()));
+    }
+
+    private static long nextRank(Register old) {
+        return Math.min(Body.FINAL - 1, Math.max(EDITED, old.body().rank()) + 1);
+    }
+
+    private Comment with(Status other) {
+        return new Comment(other, author, text, mention, editedMillis);
     }
 
     private Register replace(Register old, long rank, Stamp stamp) {

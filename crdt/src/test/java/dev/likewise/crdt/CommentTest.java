@@ -71,10 +71,22 @@ class CommentTest {
 
         assertThat(hidden.kind()).isEqualTo(Status.FILTERED.kind());
         assertThat(done(edit("nice"), hidden, 3, EU).kind()).isEqualTo(Status.FILTERED.kind());
-        // The moderator has approved the old text.
+        // A writer must not escape a verdict by an edit that earns a milder status.
         assertWins(
-                done(Comment.edit("ann", "spam", Status.FILTERED), ADDED, 5, EU),
-                done(Comment.judge(Status.VISIBLE), ADDED, 4, US));
+                done(Comment.judge(Status.FILTERED), ADDED, 4, US),
+                done(Comment.edit("ann", "spam", Status.RESTRICTED), ADDED, 5, EU));
+    }
+
+    @Test
+    void anApprovalWinsOverALaterEditAndLosesToAnEarlierVerdict() {
+        Register restricted = done(new Comment(Status.RESTRICTED, "ann", "first").add(MADE), Register.NEVER, 1, EU);
+        Register filtered = done(Comment.judge(Status.FILTERED), restricted, 2, US);
+        Register approved = done(Comment.approve(), restricted, 3, EU);
+
+        assertThat(approved.kind()).isEqualTo(Status.VISIBLE.kind());
+        assertWins(approved, done(edit("second"), restricted, 4, US));
+        assertWins(filtered, approved);
+        assertThat(Comment.approve().apply(filtered, at(5, US))).isEmpty();
     }
 
     @Test

@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
         description = "Writes a comment or a reply as a user. Also edits, deletes, likes, pins or reports one.",
         footer = {
             "",
-            "The command makes the id of a new comment itself. So the comment is there only once, also if",
-            "several nodes get it. -q prints only that id. Put -- before a text that begins with a dash.",
+            "The command sends an id of its own with a comment. So the comment is there only once, also if",
+            "several nodes get it. -q prints only the comment's id. Put -- before a text with a leading dash.",
             "",
             "Examples:",
             "  likewise comment p1 Wonderful! --user u1",

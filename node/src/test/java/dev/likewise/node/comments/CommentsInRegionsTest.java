@@ -95,12 +95,24 @@ class CommentsInRegionsTest {
         Map<String, String> body = Map.of("id", Site.newId(), "text", "once");
 
         duringACut(() -> {
-            site.as(us, "alice").call("POST", comments(post), body).is(201);
-            site.as(us, "alice").edit(post, body.get("id"), "edited").is(200);
+            String id = site.as(us, "alice").add(post, body);
+            site.as(us, "alice").edit(post, id, "edited").is(200);
             site.as(eu, "alice").call("POST", comments(post), body).is(201);
         });
 
         everywhere(1, "edited");
+    }
+
+    @Test
+    void nobodyTakesOverACommentBySendingItsIdToARegionThatLacksIt() {
+        duringACut(() -> {
+            String id = site.as(us, "alice").comment(post, "mine");
+            Person thief = site.as(eu, "eve");
+            thief.delete(post, thief.add(post, Map.of("id", id, "text", "stolen")))
+                    .is(204);
+        });
+
+        everywhere(1, "mine");
     }
 
     @Test

@@ -71,15 +71,12 @@ class CommentsTest {
 
     @Test
     void aRetryWithTheSameIdIsTheSameCommentEvenAfterItsEditOrDeletion() {
-        String id = Site.newId();
-        Map<String, String> body = Map.of("id", id, "text", "first");
-        alice.call("POST", comments(post), body).is(201);
+        Map<String, String> body = Map.of("id", Site.newId(), "text", "first");
+        String id = alice.add(post, body);
         alice.edit(post, id, "second").is(200);
 
         assertThat(alice.call("POST", comments(post), body).is(200).get("text").asText())
                 .isEqualTo("second");
-        bob.call("POST", comments(post), body).isProblem(409, "conflict");
-        alice.call("POST", comments("another"), body).isProblem(409, "conflict");
         alice.delete(post, id).is(204);
         assertThat(alice.call("POST", comments(post), body)
                         .is(200)
@@ -87,6 +84,20 @@ class CommentsTest {
                         .asText())
                 .isEqualTo("deleted");
         assertThat(reader.count(post)).isZero();
+    }
+
+    @Test
+    void aUserCannotPutOneIdUnderTwoPostsAndOnlyTheApplicationChoosesAnId() {
+        String sent = Site.newId();
+        Map<String, String> body = Map.of("id", sent, "text", "twin");
+        assertThat(List.of(sent, alice.add(post, body), alice.add("another", body), bob.add(post, body)))
+                .doesNotHaveDuplicates();
+
+        assertThat(site.as(node, "alice", "posts:write").add(post, body)).isEqualTo(sent);
+        site.as(node, "bob", "posts:write").call("POST", comments(post), body).isProblem(409, "conflict");
+        site.as(node, "alice", "posts:write")
+                .call("POST", comments("another"), body)
+                .isProblem(409, "conflict");
     }
 
     @Test
@@ -115,9 +126,14 @@ class CommentsTest {
     @Test
     void onlyItsAuthorEditsACommentAndOnlyInTime() {
         String id = alice.comment(post, "tpyo");
-        String old =
-                Site.idAt(System.currentTimeMillis() - Duration.ofMinutes(16).toMillis());
-        alice.call("POST", comments(post), Map.of("id", old, "text", "old")).is(201);
+        String old = alice.add(
+                post,
+                Map.of(
+                        "id",
+                        Site.idAt(System.currentTimeMillis()
+                                - Duration.ofMinutes(16).toMillis()),
+                        "text",
+                        "old"));
 
         bob.edit(post, id, "mine").isProblem(403, "not-allowed");
         alice.edit(post, old, "late").isProblem(403, "not-allowed");
@@ -233,8 +249,14 @@ class CommentsTest {
 
     @Test
     void aCommentNeedsTwiceThePointsForEachTwelveHours() {
-        String old = Site.idAt(System.currentTimeMillis() - Duration.ofHours(18).toMillis());
-        alice.call("POST", comments(post), Map.of("id", old, "text", "old")).is(201);
+        String old = alice.add(
+                post,
+                Map.of(
+                        "id",
+                        Site.idAt(System.currentTimeMillis()
+                                - Duration.ofHours(18).toMillis()),
+                        "text",
+                        "old"));
         alice.comment(post, "new");
 
         bob.call("PUT", comments(post) + "/" + old + "/like").is(201);

@@ -125,8 +125,7 @@ class ModerationTest {
 
         assertThat(bob.edit(post, sneaky, "s.p.a.m").is(200).get("status").asText())
                 .isEqualTo("filtered");
-        assertThat(alice.edit(post, disguised, "clean").is(200).get("status").asText())
-                .isEqualTo("filtered");
+        alice.edit(post, disguised, "clean").isProblem(403, "not-allowed");
         assertThat(reader.texts(post)).containsExactly("no spam, please");
         assertThat(queue()).hasSize(2);
     }

@@ -167,16 +167,18 @@ final class Site implements AutoCloseable {
         }
 
         /** Returns the id. */
+        String add(String post, Map<String, ?> body) {
+            return call("POST", comments(post), body).is(201).get("id").asText();
+        }
+
+        /** Returns the id. */
         String comment(String post, String text) {
             return tryComment(post, text).is(201).get("id").asText();
         }
 
         /** Returns the id. */
         String reply(String post, String parent, String text) {
-            return call("POST", comments(post), Map.of("text", text, "parent", parent))
-                    .is(201)
-                    .get("id")
-                    .asText();
+            return add(post, Map.of("text", text, "parent", parent));
         }
 
         Answer edit(String post, String id, String text) {

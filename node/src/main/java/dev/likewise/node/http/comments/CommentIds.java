@@ -1,7 +1,9 @@
 package dev.likewise.node.http.comments;
 
 import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Ids;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.replication.wire.Chain;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -49,8 +51,18 @@ public final class CommentIds {
                 RANDOM.nextLong());
     }
 
+    /**
+     * The id with this time whose other 74 bits are a hash of some texts. Nobody can find other texts for a given id.
+     *
+     * @param parts without zero characters
+     */
+    static String derive(long millis, String... parts) {
+        ByteBuffer hash = ByteBuffer.wrap(Chain.sha256().digest(Ids.utf8(millis + "\0" + String.join("\0", parts))));
+        return of(millis, hash.getShort() & 0xfff, hash.getLong());
+    }
+
     /** @param fraction 12 bits */
-    static String of(long millis, long fraction, long random) {
+    private static String of(long millis, long fraction, long random) {
         return new UUID(millis << 16 | 0x7000 | fraction, random >>> 2 | Long.MIN_VALUE).toString();
     }
 

@@ -209,10 +209,12 @@ final class Discussion {
         return new ProblemException(ProblemType.NOT_FOUND, "no such comment under this post");
     }
 
-    /** Whether the viewer sees a row, and also the top comment of its thread. */
+    /** Whether the viewer sees a row. That needs the top comment of its thread too, except for the viewer's own. */
     boolean sees(Row row) {
         return shows(row)
-                && (!row.isReply() || top(row.top()).filter(this::shows).isPresent());
+                && (!row.isReply()
+                        || isViewers(row)
+                        || top(row.top()).filter(this::shows).isPresent());
     }
 
     /** Whether the viewer sees a row that is not deleted. */

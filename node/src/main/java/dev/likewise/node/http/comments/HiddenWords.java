@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Finds an author's hidden words in a text, also when they are disguised. Immutable.
@@ -22,8 +23,13 @@ final class HiddenWords {
     static final HiddenWords NONE = new HiddenWords(List.of());
 
     // Each character of a first line looks like the one below it. Capitals have their own lines: Η is H, but η is n.
-    private static final String FOREIGN = "АВЕКМНОРСТУХЅІЈΑΒΕΖΗΙΚΜΝΟΡΤΥΧавекмнорстухѕіјԁԛԝαβεηικνορτυχıłøđ";
-    private static final String LATIN = "abekmhopctyxsijabezhikmnoptyxabekmhopctyxsijdqwabenikvoptuxilod";
+    private static final String FOREIGN =
+            "АВЕКМНОРСТУХЅІЈΑΒΕΖΗΙΚΜΝΟΡΤΥΧавекмнорстухѕіјԁԛԝαβεηικνορτυχıłøđᴀʙᴄᴅᴇꜰɢʜɪᴊᴋʟᴍɴᴏᴘʀꜱᴛᴜᴠᴡʏᴢ";
+    private static final String LATIN =
+            "abekmhopctyxsijabezhikmnoptyxabekmhopctyxsijdqwabenikvoptuxilodabcdefghijklmnoprstuvwyz";
+    /** Letters that show nothing, and two ligatures that would become 18 and 8 letters. */
+    private static final Pattern DROPPED = Pattern.compile("[\\u115F\\u1160\\u3164\\uFFA0\\uFDFA\\uFDFB]");
+
     private static final String SIGNS = "03457@$";
     private static final String LETTERS = "oeastas";
 
@@ -100,13 +106,17 @@ final class HiddenWords {
     /** Removes what does not change a word for a reader: case, accents, styles of letters, invisible characters. */
     private static String fold(String text) {
         StringBuilder folded = new StringBuilder(text.length());
-        Normalizer.normalize(text, Normalizer.Form.NFKD).codePoints().forEach(c -> {
-            int type = Character.getType(c);
-            if (type != Character.NON_SPACING_MARK && type != Character.ENCLOSING_MARK && type != Character.FORMAT) {
-                int foreign = FOREIGN.indexOf(c);
-                folded.appendCodePoint(foreign < 0 ? c : LATIN.charAt(foreign));
-            }
-        });
+        Normalizer.normalize(DROPPED.matcher(text).replaceAll(""), Normalizer.Form.NFKD)
+                .codePoints()
+                .forEach(c -> {
+                    int type = Character.getType(c);
+                    if (type != Character.NON_SPACING_MARK
+                            && type != Character.ENCLOSING_MARK
+                            && type != Character.FORMAT) {
+                        int foreign = FOREIGN.indexOf(c);
+                        folded.appendCodePoint(foreign < 0 ? c : LATIN.charAt(foreign));
+                    }
+                });
         return folded.toString().toLowerCase(Locale.ROOT).replace("ß", "ss").replace('ς', 'σ');
     }
 

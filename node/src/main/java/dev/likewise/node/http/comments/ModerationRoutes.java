@@ -3,7 +3,6 @@ package dev.likewise.node.http.comments;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
-import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -117,15 +116,11 @@ final class ModerationRoutes {
             if (needsVerdict(row.status())) {
                 services.credentials().requireScope(request, SCOPE);
             }
-            // A moderator may decide between this read and the write. The author must not undo that.
-            Change approval = (old, stamp) -> old.kind() == Status.RESTRICTED.kind()
-                    ? Comment.judge(status).apply(old, stamp)
-                    : Optional.empty();
             services.writer()
                     .write(
                             request,
                             responder,
-                            List.of(Write.change(row.key(), approval)),
+                            List.of(Write.change(row.key(), Comment.approve())),
                             result -> respond(responder, discussion, row, result));
         });
     }

@@ -205,11 +205,11 @@ final class PageRoutes {
         rankings.best(discussion.post()).forEach(entry -> entries.put(entry.id(), entry));
         // The prepared list is up to a second old, and lacks what only this viewer sees.
         for (Row row : discussion.page(subject, true, "", limit, id -> false).rows()) {
-            entries.put(row.id(), rankings.score(row, discussion.author()));
+            entries.compute(row.id(), (id, known) -> rankings.score(row, known != null && known.answered()));
         }
         Stream<String> best = entries.values().stream()
                 .map(entry -> follows.contains(entry.author())
-                        ? new Entry(entry.id(), entry.author(), entry.score() + FOLLOWED_BONUS)
+                        ? new Entry(entry.id(), entry.author(), entry.answered(), entry.score() + FOLLOWED_BONUS)
                         : entry)
                 .sorted(Entry.BEST_FIRST)
                 .map(Entry::id);

@@ -72,8 +72,12 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     /** Scans take a quarter of one core at most. */
     private static final long SCAN_NANOS_A_REFRESH = TimeUnit.MILLISECONDS.toNanos(REFRESH_MILLIS / 4);
 
-    /** A comment's place. The higher score is better. */
-    record Entry(String id, String author, double score) {
+    /**
+     * A comment's place. The higher score is better.
+     *
+     * @param answered whether the post's author has replied
+     */
+    record Entry(String id, String author, boolean answered, double score) {
         static final Comparator<Entry> BEST_FIRST = Comparator.comparingDouble(Entry::score)
                 .thenComparing(Entry::id)
                 .reversed();
@@ -115,17 +119,24 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         return ranking.best;
     }
 
-    /** The place of a top comment now. Blocks. */
-    Entry score(Row row, Optional<String> author) {
+    /**
+     * The place of a top comment now. It reads no replies, because each first page calls this. Blocks.
+     *
+     * @param answered as the prepared list knows it
+     */
+    Entry score(Row row, boolean answered) {
         return score(
-                row, author, reads.columns(Subject.replies(row.id())), reads.columns(Subject.likesOfComment(row.id())));
+                row,
+                answered,
+                reads.columns(Subject.replies(row.id())),
+                reads.columns(Subject.likesOfComment(row.id())));
     }
 
-    private Entry score(Row row, Optional<String> author, PnVector replies, PnVector likes) {
+    private static Entry score(Row row, boolean answered, PnVector replies, PnVector likes) {
         long visible = replies.count(Status.VISIBLE.kind());
-        boolean answered = visible > 0 && author.isPresent() && hasReplied(author.get(), row.id());
         double points = 1.0 + likes.count() + POINTS_A_REPLY * visible + (answered ? POINTS_FOR_THE_AUTHOR : 0);
-        return new Entry(row.id(), row.comment().author(), Math.log(points) / Math.log(2) + doublings(row.id()));
+        return new Entry(
+                row.id(), row.comment().author(), answered, Math.log(points) / Math.log(2) + doublings(row.id()));
     }
 
     private static double doublings(String id) {
@@ -152,7 +163,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     public void changed(Subject subject) {
         if (subject.relation() == Relation.REPLY) {
             note(subject.id());
-        } else if (subject.relation() == Relation.LIKE && subject.id().startsWith(Relation.COMMENT_PREFIX)) {
+        } else if (subject.isLikesOfComment()) {
             note(subject.id().substring(Relation.COMMENT_PREFIX.length()));
         }
     }
@@ -294,11 +305,13 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
                 return Optional.empty();
             }
             PnVector replies = reads.storedColumns(Subject.replies(row.id()));
+            boolean replied = replies.count(Status.VISIBLE.kind()) > 0;
+            boolean answered = replied && author.isPresent() && hasReplied(author.get(), row.id());
             if (row.status() == Status.VISIBLE) {
-                return Optional.of(score(row, author, replies, reads.storedColumns(Subject.likesOfComment(row.id()))));
+                return Optional.of(
+                        score(row, answered, replies, reads.storedColumns(Subject.likesOfComment(row.id()))));
             }
-            boolean marker = replies.count(Status.VISIBLE.kind()) > 0;
-            return marker ? Optional.of(score(row, author, replies, PnVector.EMPTY)) : Optional.empty();
+            return replied ? Optional.of(score(row, answered, replies, PnVector.EMPTY)) : Optional.empty();
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.node.http.comments;
 
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Stamp;
@@ -63,7 +64,12 @@ final class WriteRoutes {
     private record Claim(String user, ReceiptKey key) {}
 
     /** What a request for a new comment says. */
-    private record Addition(Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {}
+    private record Addition(Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {
+        /** The same id for each retry, and another one for each other user, post or parent. */
+        String idFor(long millis, String sent) {
+            return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
+        }
+    }
 
     /** @param editMillis how long after its time a comment can be edited */
     WriteRoutes(Services services, Receipts receipts, RateLimits rates, long editMillis) {
@@ -81,7 +87,10 @@ final class WriteRoutes {
         body.requireOnly(Set.of(TEXT, PARENT, "id", FOLLOWER));
         Addition addition = new Addition(
                 CommentsApi.discussion(services, request, user), text(body), id(body, PARENT), follows(request, body));
-        Optional<String> id = id(body, "id");
+        // Only the application may have any id that it wants. A user could take the id of another user's comment.
+        boolean trusted = request.caller().has(AuthorRoutes.WRITE_SCOPE);
+        Optional<String> id =
+                id(body, "id").map(sent -> trusted ? sent : addition.idFor(CommentIds.millis(sent), sent));
         Optional<ReceiptKey> key = TapRoute.key(request);
         rates.countComment(request, user);
         if (id.isPresent()) {
@@ -140,7 +149,7 @@ final class WriteRoutes {
         if (receipt.fingerprint() != fingerprint) {
             throw TapService.keyReused(TapRoute.KEY_HEADER);
         }
-        String id = CommentIds.of(receipt.outcome().count(), 0, key.high() ^ SubjectHash.of(user));
+        String id = addition.idFor(receipt.outcome().count(), key.high() + " " + key.low());
         addOnce(addition, id, Optional.of(receipt), responder);
     }
 
@@ -240,7 +249,7 @@ final class WriteRoutes {
             // Who has commented was a follower then.
             admission.admit(new Draft(discussion, row.key(), text, author -> true), responder, status -> {
                 List<Write> writes = new ArrayList<>(queueing(id, status));
-                writes.add(Write.change(row.key(), Comment.edit(user, text, status)));
+                writes.add(Write.change(row.key(), whileVisible(Comment.edit(user, text, status))));
                 services.writer().writeNow(responder, writes, result -> {
                     Row edited = CommentsApi.changed(row, result);
                     services.counters().comments().count(CommentEvent.EDITED);
@@ -252,9 +261,19 @@ final class WriteRoutes {
         });
     }
 
+    /** A moderator may hide the comment between the check and the write. */
+    private static Change whileVisible(Change edit) {
+        return (old, stamp) -> old.kind() == Status.VISIBLE.kind() ? edit.apply(old, stamp) : Optional.empty();
+    }
+
     private void requireEditable(Discussion discussion, Row row) {
         if (!discussion.isViewers(row)) {
             throw new ProblemException(ProblemType.NOT_ALLOWED, "only its author can edit a comment");
+        }
+        if (row.status() != Status.VISIBLE) {
+            // Otherwise the text could change after a moderator has read it, and before the approval.
+            throw new ProblemException(
+                    ProblemType.NOT_ALLOWED, "only a visible comment can be edited; delete it and write a new one");
         }
         if (editMillis == 0 || services.clock().millis() - CommentIds.millis(row.id()) > editMillis) {
             throw new ProblemException(

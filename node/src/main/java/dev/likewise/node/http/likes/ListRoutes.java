@@ -91,7 +91,7 @@ final class ListRoutes {
             byte[] body = Json.object(json -> {
                 json.writeArrayFieldStart("likes");
                 for (MemberRow row : found.subList(0, Math.min(limit, found.size()))) {
-                    if (!isTakenBack(session, row) && !row.subject().id().startsWith(Relation.COMMENT_PREFIX)) {
+                    if (!isTakenBack(session, row) && !row.subject().isLikesOfComment()) {
                         writeRow(json, "post", row.subject().id(), row.time());
                     }
                 }

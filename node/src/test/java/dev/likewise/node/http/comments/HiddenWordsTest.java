@@ -24,6 +24,8 @@ class HiddenWordsTest {
                 "ｓｐａｍ",
                 "𝐬𝐩𝐚𝐦",
                 "sp\u200bam",
+                "sp\u3164am",
+                "ꜱᴘᴀᴍ",
                 "5p4m",
                 "$p@m",
                 "s.p.a.m",

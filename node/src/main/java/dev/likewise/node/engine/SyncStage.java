@@ -198,17 +198,14 @@ final class SyncStage implements Runnable, Effects {
     private void tellOwner(RegisterWrite register) {
         Register before = register.before().register();
         Register after = register.after().register();
-        boolean present = after.present();
-        if (register.key().subject().relation() == Relation.COMMENT_SETTINGS) {
+        int relation = register.key().subject().relation();
+        if (relation == Relation.COMMENT_SETTINGS) {
             // New settings move no column, but they decide which reactions a post shows.
             watch.changed(register.key().subject());
         }
-        int relation = register.key().subject().relation();
-        // A comment has a new status, or a user has another reaction, which the user's other devices must show.
-        boolean otherKind =
-                (relation == Relation.COMMENT || relation == Relation.LIKE) && before.kind() != after.kind();
-        if (present != before.present() || otherKind) {
-            watch.changed(register.key(), present);
+        // Rankings need a comment's new status, and a user's other devices need the new reaction.
+        if (after.present() != before.present() || after.kind() != before.kind()) {
+            watch.changed(register.key(), after.present());
         }
     }
 

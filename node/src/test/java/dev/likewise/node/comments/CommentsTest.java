@@ -22,28 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writing and reading comments on one node. */
-class CommentsTest {
-    private static Site site;
-    private static Node node;
-
-    @BeforeAll
-    static void start(@TempDir Path dir) throws IOException {
-        site = new Site(dir);
-        node = site.start("us");
-    }
-
-    @AfterAll
-    static void stop() {
-        site.close();
-    }
-
-    private final String owner = "owner-" + Site.newId();
-    private final String post = site.post(node, owner);
-    private final Person author = site.as(node, owner);
-    private final Person alice = site.as(node, "alice");
-    private final Person bob = site.as(node, "bob");
-    private final Person reader = site.as(node, "");
-
+class CommentsTest extends OnOneNode {
     @Test
     void aCommentIsShownAndCountedAtOnceWithItsTextUnchanged() {
         String text = "<b>\"ünï\"</b>\n\t👍";

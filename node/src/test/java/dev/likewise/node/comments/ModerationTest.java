@@ -18,27 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may comment, who sees what, and who decides. */
-class ModerationTest {
-    private static Site site;
-    private static Node node;
-
-    @BeforeAll
-    static void start(@TempDir Path dir) throws IOException {
-        site = new Site(dir);
-        node = site.start("us");
-    }
-
-    @AfterAll
-    static void stop() {
-        site.close();
-    }
-
-    private final String owner = "owner-" + Site.newId();
-    private final String post = site.post(node, owner);
-    private final Person author = site.as(node, owner);
-    private final Person alice = site.as(node, "alice");
-    private final Person bob = site.as(node, "bob");
-    private final Person reader = site.as(node, "");
+class ModerationTest extends OnOneNode {
     private final Person moderator = site.as(node, "mod", "moderate");
 
     private void settings(Map<String, ?> settings) {

@@ -15,28 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reactions, shares and saves on one node. */
-class ReactionsTest {
-    private static Site site;
-    private static Node node;
-
-    @BeforeAll
-    static void start(@TempDir Path dir) throws IOException {
-        site = new Site(dir);
-        node = site.start("us");
-    }
-
-    @AfterAll
-    static void stop() {
-        site.close();
-    }
-
-    private final String owner = "owner-" + Site.newId();
-    private final String post = site.post(node, owner);
-    private final Person author = site.as(node, owner);
-    private final Person alice = site.as(node, "alice");
-    private final Person bob = site.as(node, "bob");
-    private final Person reader = site.as(node, "");
-
+class ReactionsTest extends OnOneNode {
     private Answer react(Person person, String reaction) {
         return person.call("PUT", "/v1/me/likes/" + post, Map.of("reaction", reaction));
     }

@@ -25,12 +25,10 @@ final class StrictSchemas {
     private final JsonSchemaFactory factory = JsonSchemaFactory.getInstance(VersionFlag.V202012);
     private final SchemaValidatorsConfig config =
             SchemaValidatorsConfig.builder().formatAssertionsEnabled(true).build();
-    private final JsonNode definitions;
     private final Map<String, JsonSchema> compiled = new HashMap<>();
 
     StrictSchemas(ApiDocument document) {
         this.document = document;
-        this.definitions = strict(document.root().at("/components/schemas"));
     }
 
     /** What a value has against the schema at a place, a sentence each. */
@@ -55,8 +53,23 @@ final class StrictSchemas {
         if (!(schema instanceof ObjectNode object)) {
             throw new AssertionError("no schema at " + pointer);
         }
+        ObjectNode definitions = object.objectNode();
+        define(object, definitions);
         object.set("$defs", definitions);
         return factory.getSchema(object, config);
+    }
+
+    /** Adds only the schemas that one refers to, because the validator compiles all that it gets. */
+    private void define(JsonNode schema, ObjectNode definitions) {
+        for (String reference : schema.findValuesAsText("$ref")) {
+            String name = reference.replace(DEFINITIONS, "");
+            if (!definitions.has(name)) {
+                JsonNode definition =
+                        strict(document.root().at("/components/schemas").path(name));
+                definitions.set(name, definition);
+                define(definition, definitions);
+            }
+        }
     }
 
     private static JsonNode strict(JsonNode schema) {

@@ -163,8 +163,8 @@ export interface CommentWords extends Record<CommentText, string> {
 export interface CommentListOptions {
   /** The name of the element. Default: `comment-list`. */
   name?: string;
-  /** Without a name, the list shows the user's id. */
-  nameOf?: NameOf;
+  /** Without a name, the list shows the user's id. A function that returns a promise is called once for each user. */
+  nameOf?: (user: string) => ReturnType<NameOf> | Promise<ReturnType<NameOf>>;
   words?: Partial<CommentWords>;
 }
 

@@ -38,6 +38,7 @@ class CommentList {
   #changes = 0; // the user's changes that are on their way
   #touches = 0; // rises when the user changes something; a read from before may lack that change
   #names = 0;
+  #promised = new Map(); // the names of users that `nameOf` gave by a promise
   #timers = {};
   #stops = []; // null when the list has stopped
   #parts;
@@ -112,8 +113,16 @@ class CommentList {
     return this.#settings.deleted !== 'hide';
   }
 
+  /** A name that comes by a promise is asked for once. Until it comes, the id stands for it. */
   nameOf(user) {
-    return this.#options.nameOf?.(user) || user;
+    const name = this.#promised.has(user) ? this.#promised.get(user) : this.#options.nameOf?.(user);
+    if (!name?.then) return name || user;
+    this.#promised.set(user, null);
+    name.then((found) => {
+      this.#promised.set(user, found);
+      this.#later('draw', 0, () => this.#draw());
+    }, () => {});
+    return user;
   }
 
   /** An id for an element. */

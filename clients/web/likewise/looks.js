@@ -70,7 +70,7 @@ export const WORDS = {
 };
 
 export const STYLE = `
-:host { display: block; min-width: 0; --color: var(--likewise-color, #e0245e);
+:host { display: block; min-width: 0; margin-block-start: 1em; --color: var(--likewise-color, #e0245e);
   --line: color-mix(in srgb, currentColor 22%, transparent); --muted: color-mix(in srgb, currentColor 72%, transparent) }
 :host([hidden]), [hidden] { display: none !important }
 * { box-sizing: border-box }

@@ -151,6 +151,21 @@ class CommentsPageTest {
     }
 
     @Test
+    void namesMayComeByAPromiseAndAreAskedForOnce() {
+        given("await add('u7', 'named', 'one'); await add('u7', 'named', 'two')");
+        openAs("al", "<comment-list post=named></comment-list>");
+        awaitTexts("[part=name]", "u7|u7");
+
+        browser.script("""
+                const { Likewise, defineCommentList } = await import(arguments[0] + '/likewise.js');
+                globalThis.asked = 0;
+                const nameOf = async () => `Ann ${asked += 1}`;
+                defineCommentList(new Likewise({ regions: false }), { nameOf });""".transform(body -> "return (async () => {" + body + "})()"), us());
+
+        awaitTexts("[part=name]", "Ann 1|Ann 1");
+    }
+
+    @Test
     void aReactionIsChosenAndChangedByTheKeyboardAlone() {
         given("await call('bo', 'PUT', '/v1/me/likes/keys', { reaction: '❤️' })");
         openAs("al", "<like-button post=keys reactions></like-button>");

@@ -95,6 +95,22 @@ class FilterHookTest {
     }
 
     @Test
+    void aRefusalForLackOfAVerdictCanBeTriedAgain(@TempDir Path dir) throws IOException {
+        try (Site strict = new Site(dir)) {
+            Node other = strict.start(
+                    "us",
+                    "us-1",
+                    config -> config.with(
+                                    "filter-url",
+                                    "http://127.0.0.1:" + filter.getAddress().getPort())
+                            .with("filter-late", "refuse"));
+
+            strict.as(other, "alice").tryComment("p", "nonsense").isProblem(503, "overloaded");
+            assertThat(strict.as(other, "alice").texts("p")).isEmpty();
+        }
+    }
+
+    @Test
     void theFilterJudgesLikesButNoUnlikes() {
         alice.call("PUT", "/v1/me/likes/" + post).is(201);
         alice.call("PUT", "/v1/me/likes/refuse").isProblem(403, "refused-by-filter");

@@ -151,8 +151,11 @@ final class CommentCases {
                         .after(set("{\"comments\":\"off\"}"))
                         .refused(403, "comments-closed"),
                 add.named("a comment that the filter refuses")
-                        .on(() -> TestNodes.withSilentFilter("refuse"))
+                        .on(TestNodes::withRefusingFilter)
                         .refused(403, "refused-by-filter"),
+                add.named("a comment without a verdict")
+                        .on(() -> TestNodes.withSilentFilter("refuse"))
+                        .refused(503, "overloaded"),
                 add.named("a comment that got lost").after(Givens::failing).refused(503, "outcome-unknown"),
                 ApiCase.of("a comment by nobody", "POST", COMMENTS, UNDER_P1)
                         .sendingJson(TEXT)

@@ -157,7 +157,7 @@ class LoggedRequestsTest {
         filter.start();
         try (RunningNode running =
                 TestNodes.withFilter("http://127.0.0.1:" + filter.getAddress().getPort(), "refuse")) {
-            answers(running.send("POST", COMMENTS, USER, "{\"text\":\"" + WORDS + "\"}"), 403);
+            answers(running.send("POST", COMMENTS, USER, "{\"text\":\"" + WORDS + "\"}"), 503);
         } finally {
             filter.stop(0);
         }

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
@@ -12,6 +13,9 @@ import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,12 +97,42 @@ final class TestNodes {
     }
 
     /**
-     * Whose filter never answers, so it refuses all likes.
+     * Whose filter never answers.
      *
      * @param late what happens to comments, as in {@code filter-late}
      */
     static RunningNode withSilentFilter(String late) {
         return withFilter("http://127.0.0.1:1/", late);
+    }
+
+    /** Whose filter refuses everything. */
+    static RunningNode withRefusingFilter() {
+        return withFilter(RefusingFilter.URL, "pass");
+    }
+
+    /** One server for all tests. It starts at its first use. */
+    private static final class RefusingFilter {
+        static final String URL = start();
+
+        private static String start() {
+            byte[] verdict = "{\"verdict\":\"refuse\"}".getBytes(StandardCharsets.UTF_8);
+            try {
+                HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+                server.createContext("/", call -> {
+                    call.getRequestBody().readAllBytes();
+                    call.sendResponseHeaders(200, verdict.length);
+                    call.getResponseBody().write(verdict);
+                    call.close();
+                });
+                // The server's thread inherits this, and so does not keep the JVM alive.
+                Thread starter = new Thread(server::start);
+                starter.setDaemon(true);
+                starter.start();
+                return "http://127.0.0.1:" + server.getAddress().getPort();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     /** That asks a filter about comments and likes. */

@@ -153,11 +153,12 @@ public final class Filter implements AutoCloseable {
                                     .orElse(FilterOutcome.LATE));
                             Verdict verdict = answer.orElse(ifLate);
                             if (verdict == Verdict.REFUSE) {
-                                throw new ProblemException(
-                                        ProblemType.REFUSED_BY_FILTER,
-                                        answer.isPresent()
-                                                ? "the site does not take this"
-                                                : "the filter has not answered; try again");
+                                throw answer.isPresent()
+                                        ? new ProblemException(
+                                                ProblemType.REFUSED_BY_FILTER, "the site does not take this")
+                                        : new ProblemException(
+                                                        ProblemType.OVERLOADED, "the site's filter has not answered")
+                                                .retryAfter(1);
                             }
                             then.accept(verdict);
                         })));

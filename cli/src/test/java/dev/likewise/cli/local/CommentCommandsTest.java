@@ -263,8 +263,8 @@ class CommentCommandsTest {
         assertThat(as("mod", "moderate", "-q").lines()).doesNotContain(rude, fine);
         assertThat(texts("judged")).containsExactly("Fine");
         assertThat(as("ann", "comments", "judged", "--sort", "old").out()).contains("  ann  filtered\n  | Rude\n");
-        assertThat(as("ann", "comment", "judged", "Less rude", "--edit", rude).out())
-                .contains("has the new text, but it is filtered");
+        assertThat(run("ann", "comment", "judged", "Less rude", "--edit", rude).err())
+                .contains("only a visible comment can be edited");
 
         assertThat(run("mod", "moderate", fine, "--set", "deleted").err()).contains("nothing is deleted");
         assertThat(as("mod", "moderate", fine, rude, "--set", "deleted", "--dry-run")

@@ -151,7 +151,7 @@ final class CommentCases {
                         .after(set("{\"comments\":\"off\"}"))
                         .refused(403, "comments-closed"),
                 add.named("a comment that the filter refuses")
-                        .on(TestNodes::withRefusingFilter)
+                        .on(() -> TestNodes.withRefusingFilter(true))
                         .refused(403, "refused-by-filter"),
                 add.named("a comment without a verdict")
                         .on(() -> TestNodes.withSilentFilter("refuse"))

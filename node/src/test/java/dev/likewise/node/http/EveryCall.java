@@ -39,7 +39,7 @@ final class EveryCall {
             new Rule(
                     "that the filter refuses",
                     op -> op.isAnsweringWith(403, "Filtered"),
-                    call -> call.on(TestNodes::withRefusingFilter).refused(403, "refused-by-filter")),
+                    call -> call.on(() -> TestNodes.withRefusingFilter(false)).refused(403, "refused-by-filter")),
             new Rule(
                     "too soon",
                     op -> !isAdmin(op),

@@ -105,9 +105,9 @@ final class TestNodes {
         return withFilter("http://127.0.0.1:1/", late);
     }
 
-    /** Whose filter refuses everything. */
-    static RunningNode withRefusingFilter() {
-        return withFilter(RefusingFilter.URL, "pass");
+    /** Whose filter refuses all likes, and all comments too if asked. */
+    static RunningNode withRefusingFilter(boolean comments) {
+        return withFilter(RefusingFilter.URL + (comments ? "/all" : "/likes"), "pass");
     }
 
     /** One server for all tests. It starts at its first use. */
@@ -115,11 +115,14 @@ final class TestNodes {
         static final String URL = start();
 
         private static String start() {
-            byte[] verdict = "{\"verdict\":\"refuse\"}".getBytes(StandardCharsets.UTF_8);
             try {
                 HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
                 server.createContext("/", call -> {
-                    call.getRequestBody().readAllBytes();
+                    String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                    String word = call.getRequestURI().getPath().equals("/all") || question.contains("\"tap\"")
+                            ? "refuse"
+                            : "pass";
+                    byte[] verdict = ("{\"verdict\":\"" + word + "\"}").getBytes(StandardCharsets.UTF_8);
                     call.sendResponseHeaders(200, verdict.length);
                     call.getResponseBody().write(verdict);
                     call.close();

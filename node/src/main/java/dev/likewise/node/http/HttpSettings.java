@@ -1,8 +1,8 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
-import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.config.Settings.VisitorSettings;

@@ -2,7 +2,6 @@ package dev.likewise.node.config;
 
 import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.Settings.AuditSettings;
-import dev.likewise.node.config.Settings.CommentSettings;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;

@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;

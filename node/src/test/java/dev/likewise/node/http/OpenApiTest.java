@@ -2,7 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.ClaimedCredentials;

@@ -1,7 +1,7 @@
 package dev.likewise.node.http;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;

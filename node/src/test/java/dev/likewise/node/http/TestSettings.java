@@ -1,6 +1,6 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.limit.RateSettings;

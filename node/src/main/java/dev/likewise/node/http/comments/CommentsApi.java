@@ -11,7 +11,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.comments.Discussion.Row;
 import dev.likewise.node.http.likes.Answers;

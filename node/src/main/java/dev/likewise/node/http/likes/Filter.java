@@ -1,6 +1,6 @@
 package dev.likewise.node.http.likes;
 
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.FilterOutcome;
 import dev.likewise.node.http.server.HttpCounters.ReasonCounters;

@@ -2,7 +2,7 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Siblings;
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.Credentials;

@@ -2,7 +2,7 @@ package dev.likewise.node.http.limit;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.likewise.node.config.Settings.CommentSettings;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.limit.ClientAddress.Network;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Identification;

@@ -6,20 +6,14 @@ import static dev.likewise.node.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Writing and reading comments on one node. */
 class CommentsTest extends OnOneNode {

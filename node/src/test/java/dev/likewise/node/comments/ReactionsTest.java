@@ -3,16 +3,10 @@ package dev.likewise.node.comments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Reactions, shares and saves on one node. */
 class ReactionsTest extends OnOneNode {

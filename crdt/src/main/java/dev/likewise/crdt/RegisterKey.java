@@ -27,6 +27,16 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
         return new RegisterKey(new Subject(Relation.HIDES_COUNTS, user), Relation.FLAG);
     }
 
+    /** The register that is present while a comment is in the moderators' queue. */
+    public static RegisterKey queued(String comment) {
+        return new RegisterKey(Subject.QUEUE, comment);
+    }
+
+    /** The register that is present while a comment is pinned. */
+    public static RegisterKey pin(String post, String comment) {
+        return new RegisterKey(Subject.pins(post), comment);
+    }
+
     /** Whether this is the key of a {@linkplain #base base count}. */
     public boolean isBase() {
         return member.equals(Relation.UNKNOWN_LIKERS);

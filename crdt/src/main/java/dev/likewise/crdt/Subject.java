@@ -7,6 +7,9 @@ package dev.likewise.crdt;
  * @param id see {@link Ids}
  */
 public record Subject(int relation, String id) implements Comparable<Subject> {
+    /** The comments that wait for a moderator. */
+    public static final Subject QUEUE = new Subject(Relation.QUEUE, Relation.FLAG);
+
     public Subject {
         if (relation < 1 || relation > Relation.MAX) {
             throw new IllegalArgumentException("relation: " + relation + " (expected: 1 to " + Relation.MAX + ")");
@@ -26,6 +29,21 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
     /** The subject for the replies to a comment. */
     public static Subject replies(String comment) {
         return new Subject(Relation.REPLY, comment);
+    }
+
+    /** The subject for the pinned comments of a post. */
+    public static Subject pins(String post) {
+        return new Subject(Relation.PINNED, post);
+    }
+
+    /** The subject for the users who have reported a comment or a reply. */
+    public static Subject reports(String comment) {
+        return new Subject(Relation.REPORT, comment);
+    }
+
+    /** The subject for the ids of a user's comments and replies. An erasure finds them through it. */
+    public static Subject writtenBy(String user) {
+        return new Subject(Relation.WROTE, user);
     }
 
     /** The subject for the likes of a comment or a reply. */

@@ -1,6 +1,7 @@
 package dev.likewise.node.api;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.store.StoredRegister;
@@ -85,9 +86,6 @@ public record Session(List<Tap> taps) {
      * @param reaction the kind of the like; 0 without a like
      */
     public record SessionOverlay(boolean liked, boolean bySession, int delta, int reaction) {
-        /** No like. */
-        public static final SessionOverlay NONE = new SessionOverlay(false, false, 0, 0);
-
         /** See {@link #of(Register, Session.Tap)}. */
         public static SessionOverlay of(StoredRegister stored, Session.Tap tap) {
             return of(stored.register(), tap);
@@ -100,6 +98,11 @@ public record Session(List<Tap> taps) {
                 return new SessionOverlay(present, false, 0, register.kind());
             }
             return new SessionOverlay(tap.liked(), true, (tap.liked() ? 1 : 0) - (present ? 1 : 0), tap.reaction());
+        }
+
+        /** The count in some columns, with the session's tap that has not arrived at this node yet; at least 0. */
+        public long count(PnVector columns) {
+            return Math.max(0, columns.raw() + delta);
         }
     }
 }

@@ -122,8 +122,7 @@ public record TapRequest(
         SessionOverlay before = SessionOverlay.of(result.before(), lastTap);
         if (result.kind() == TapResult.Kind.SUPERSEDED) {
             Stamp version = before.bySession() ? Stamp.NEVER : result.register().stamp();
-            return new TapOutcome(
-                    TapOutcome.Kind.SUPERSEDED, before.liked(), version, Math.max(0, columns.raw() + before.delta()));
+            return new TapOutcome(TapOutcome.Kind.SUPERSEDED, before.liked(), version, before.count(columns));
         }
         if (strict && !before.liked()) {
             return TapOutcome.NOT_LIKED;

@@ -68,7 +68,7 @@ final class Removal {
                     removeAll(new Subject(relation, user));
                 }
             }
-            Subject wrote = new Subject(Relation.WROTE, user);
+            Subject wrote = Subject.writtenBy(user);
             forMembersOf(wrote, comment -> {
                 index.add(new RegisterKey(wrote, comment.member()));
                 if (index.size() >= PAGE) {
@@ -137,11 +137,10 @@ final class Removal {
     /** Removes a comment's pin, its place in the queue, and its reports, whose reasons may quote it. */
     private void removeMarksOf(RegisterKey comment) throws InterruptedException {
         String id = comment.member();
-        removeAll(new Subject(Relation.REPORT, id));
-        remove(new RegisterKey(new Subject(Relation.QUEUE, Relation.FLAG), id));
+        removeAll(Subject.reports(id));
+        remove(RegisterKey.queued(id));
         if (comment.subject().relation() == Relation.COMMENT) {
-            remove(new RegisterKey(
-                    new Subject(Relation.PINNED, comment.subject().id()), id));
+            remove(RegisterKey.pin(comment.subject().id(), id));
         }
     }
 
@@ -220,7 +219,7 @@ final class Removal {
         }
         long[] comments = {0};
         forMembersOf(
-                new Subject(Relation.WROTE, id),
+                Subject.writtenBy(id),
                 row -> comments[0] += placesOf(row.member()).stream()
                         .flatMap(key -> Comment.living(register(key)).stream())
                         .filter(comment -> comment.author().equals(id))

@@ -5,7 +5,6 @@ import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -17,8 +16,8 @@ import java.util.Optional;
 final class CommentScenarios {
     private static final long LIMIT_MILLIS = 20_000;
     private static final HybridTimestamp MADE = HybridTimestamp.ofMicros(Timeline.Clock.START_MICROS);
-    private static final RegisterKey COMMENT = new RegisterKey(new Subject(Relation.COMMENT, Cluster.POST), "c1");
-    private static final RegisterKey REPLY = new RegisterKey(new Subject(Relation.REPLY, "c1"), "c2");
+    private static final RegisterKey COMMENT = new RegisterKey(Subject.comments(Cluster.POST), "c1");
+    private static final RegisterKey REPLY = new RegisterKey(Subject.replies("c1"), "c2");
 
     static final List<Scenario> ALL = List.of(
             new Scenario(

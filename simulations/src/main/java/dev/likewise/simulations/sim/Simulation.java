@@ -1,7 +1,6 @@
 package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.simulations.sim.Counters.Counter;
@@ -78,7 +77,7 @@ class Simulation {
                 if (node.process() != null) {
                     node.process().purgeColumns(post);
                     if (world.plan.work().talk().commentPercent() > 0) {
-                        node.process().purgeColumns(new Subject(Relation.COMMENT, post.id()));
+                        node.process().purgeColumns(Subject.comments(post.id()));
                     }
                 }
             });

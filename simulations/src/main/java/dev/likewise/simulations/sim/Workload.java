@@ -4,7 +4,6 @@ import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.TapOutcome;
@@ -114,8 +113,8 @@ final class Workload {
                 : remarks.get(Math.max(0, remarks.size() - random.between(1, COMMENTS_IN_USE)));
         if (remark == null || random.chance(NEW_COMMENT_PERCENT)) {
             Subject under = remark != null && random.chance(REPLY_PERCENT)
-                    ? new Subject(Relation.REPLY, remark.key().member())
-                    : new Subject(Relation.COMMENT, post);
+                    ? Subject.replies(remark.key().member())
+                    : Subject.comments(post);
             HybridTimestamp made =
                     HybridTimestamp.ofMicros(world.node(node).clock.wallMicros());
             remark = new Remark(new RegisterKey(under, "c" + remarks.size()), made);

@@ -4,7 +4,6 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.Cursor;
@@ -30,9 +29,6 @@ import java.util.Set;
 
 /** What the author of posts decides: a post's settings and pins, blocked and restricted users, and hidden words. */
 final class AuthorRoutes {
-    /** The scope of the application, which may act for each post's author. */
-    static final String WRITE_SCOPE = "posts:write";
-
     private static final String WORDS = "words";
     private static final int WORDS_MAX = 200;
     private static final int USERS_A_PAGE = 50;
@@ -48,10 +44,6 @@ final class AuthorRoutes {
         this.services = services;
         this.reader = services.reader();
         this.cursors = new Cursor(services.view().cluster());
-    }
-
-    static RegisterKey pinKey(String post, String id) {
-        return new RegisterKey(new Subject(Relation.PINNED, post), id);
     }
 
     /** {@code GET /v1/posts/{post}/comment-settings}. */
@@ -77,7 +69,7 @@ final class AuthorRoutes {
 
     private void requireAuthor(Request request, Discussion discussion) {
         if (!discussion.isViewersPost()) {
-            services.credentials().requireScope(request, WRITE_SCOPE);
+            services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
         }
     }
 
@@ -97,7 +89,11 @@ final class AuthorRoutes {
                         if (pin) {
                             requirePinnable(discussion, id);
                         }
-                        write(request, releasing, Write.set(pinKey(discussion.post(), id), pin), CommentsApi.done());
+                        write(
+                                request,
+                                releasing,
+                                Write.set(RegisterKey.pin(discussion.post(), id), pin),
+                                Answers.noContent());
                     }));
         });
     }
@@ -124,7 +120,7 @@ final class AuthorRoutes {
                 throw ProblemException.field("other", "other: the user who asks (expected: another user)");
             }
             RegisterKey key = new RegisterKey(new Subject(relation, author), user);
-            write(request, responder, Write.set(key, request.method().equals(HttpMethod.PUT)), CommentsApi.done());
+            write(request, responder, Write.set(key, request.method().equals(HttpMethod.PUT)), Answers.noContent());
         };
     }
 

@@ -20,7 +20,6 @@ import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
 import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.limit.RateLimits;
-import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
@@ -35,7 +34,6 @@ import java.util.stream.Stream;
 public final class CommentsApi implements AutoCloseable {
     private static final String COMMENTS = "/v1/posts/{post}/comments";
     private static final String COMMENT = COMMENTS + "/{id}";
-    private static final HeaderBlock NO_STORE = HeaderBlock.of("Cache-Control", "no-store");
     private static final int USUAL_BYTES = 512;
 
     private final Services services;
@@ -174,10 +172,5 @@ public final class CommentsApi implements AutoCloseable {
         return discussion.viewer() == null
                 ? response
                 : response.with(Answers.SESSION, SessionToken.encode(discussion.viewer(), session));
-    }
-
-    /** The answer without a body. */
-    static Response done() {
-        return Response.empty(HttpResponseStatus.NO_CONTENT, NO_STORE);
     }
 }

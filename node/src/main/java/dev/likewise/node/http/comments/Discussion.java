@@ -34,7 +34,10 @@ final class Discussion {
     /** A page looks at this many rows at most, however many of them are hidden. */
     static final int ROWS_A_PAGE_MAX = 1_000;
 
-    /** More than one only if regions took the same id during a cut. */
+    /** How many pins are read. It is above {@link #PINS_MAX}, because each region can pin during a cut. */
+    private static final int PINS_READ = 16;
+
+    /** How many keys are read for one id. An id has more than one only if regions took it during a cut. */
     private static final int PLACES_MAX = 16;
 
     private static final int ROWS_A_READ_MAX = 128;
@@ -101,8 +104,7 @@ final class Discussion {
         return keysOf(reader, id).stream()
                 .flatMap(key -> key.subject().relation() == Relation.COMMENT
                         ? Stream.of(key)
-                        : reader.rowsOf(key.subject().id(), Relation.COMMENT, Optional.empty(), 1).stream()
-                                .map(MemberRow::key))
+                        : reader.keyOfTopComment(key.subject().id()).stream())
                 .map(key -> key.subject().id())
                 .findFirst();
     }
@@ -148,10 +150,10 @@ final class Discussion {
     /** The ids of the pinned comments. Two regions may together pin more than {@link #PINS_MAX}. */
     List<String> pins() {
         if (pins == null) {
-            Subject pinned = new Subject(Relation.PINNED, post);
+            Subject pinned = Subject.pins(post);
             pins = reader.columns(pinned).isEmpty()
                     ? List.of()
-                    : reader.members(pinned, "", PLACES_MAX).stream()
+                    : reader.members(pinned, "", PINS_READ).stream()
                             .map(PresentMember::member)
                             .toList();
         }
@@ -314,7 +316,7 @@ final class Discussion {
     private void likes(JsonBytes json, Subject likes) {
         Register own = viewer == null ? Register.NEVER : reader.register(new RegisterKey(likes, viewer));
         SessionOverlay like = SessionOverlay.of(own, session.tapOn(likes.id()));
-        long count = Math.max(0, reader.columns(likes).raw() + like.delta());
+        long count = like.count(reader.columns(likes));
         if (!reader.isHidden(likes.id(), viewer)) {
             json.plain(",\"likes\":").number(count);
         }

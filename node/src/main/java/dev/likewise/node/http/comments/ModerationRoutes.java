@@ -5,7 +5,6 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.http.comments.Discussion.Row;
@@ -42,7 +41,6 @@ final class ModerationRoutes {
     /** The scope of a moderator. */
     static final String SCOPE = "moderate";
 
-    private static final Subject QUEUE = new Subject(Relation.QUEUE, Relation.FLAG);
     private static final int QUEUE_PAGE = 20;
     private static final int REASON_BYTES_MAX = 200;
 
@@ -59,16 +57,6 @@ final class ModerationRoutes {
         this.reader = services.reader();
         this.rates = rates;
         this.cursors = new Cursor(services.view().cluster());
-    }
-
-    /** The key that puts a comment into the queue. */
-    static RegisterKey queueKey(String id) {
-        return new RegisterKey(QUEUE, id);
-    }
-
-    /** The key that lets an erasure find a user's comment. */
-    static RegisterKey wroteKey(String user, String id) {
-        return new RegisterKey(new Subject(Relation.WROTE, user), id);
     }
 
     /** Whether a comment that gets this status from the checks goes into the queue. */
@@ -95,7 +83,7 @@ final class ModerationRoutes {
             }
             judge(request, responder, discussion, row, Status.DELETED, result -> {
                 Session session = CommentsApi.sessionAfter(discussion, new Row(row.key(), Comment.DELETED), result);
-                responder.respond(CommentsApi.done().with(Answers.SESSION, SessionToken.encode(user, session)));
+                responder.respond(Answers.noContent().with(Answers.SESSION, SessionToken.encode(user, session)));
             });
         });
     }
@@ -193,8 +181,8 @@ final class ModerationRoutes {
      * a visible one stays pinned.
      */
     private List<Write> pointers(Discussion discussion, Row row, Status status) {
-        Write queued = Write.set(queueKey(row.id()), status == Status.PENDING);
-        Write unpinned = Write.set(AuthorRoutes.pinKey(discussion.post(), row.id()), false);
+        Write queued = Write.set(RegisterKey.queued(row.id()), status == Status.PENDING);
+        Write unpinned = Write.set(RegisterKey.pin(discussion.post(), row.id()), false);
         return (status == Status.VISIBLE ? Stream.of(queued) : Stream.of(queued, unpinned))
                 .filter(write -> reader.register(write.key()).present() != write.present())
                 .toList();
@@ -209,17 +197,17 @@ final class ModerationRoutes {
         rates.countComment(request, user);
         services.pool().run(responder, () -> {
             discussion.require(id, discussion::seesLiving);
-            RegisterKey key = new RegisterKey(new Subject(Relation.REPORT, id), user);
+            RegisterKey key = new RegisterKey(Subject.reports(id), user);
             // A second report of the same user must not bring a judged comment back into the queue.
             boolean first = !reader.register(key).present();
             List<Write> writes = first
-                    ? List.of(Write.set(queueKey(id), true), Write.put(key, reason))
+                    ? List.of(Write.set(RegisterKey.queued(id), true), Write.put(key, reason))
                     : List.of(Write.put(key, reason));
             services.writer().write(request, responder, writes, result -> {
                 if (first) {
                     services.counters().comments().count(CommentEvent.REPORTED);
                 }
-                responder.respond(CommentsApi.done());
+                responder.respond(Answers.noContent());
             });
         });
     }
@@ -244,7 +232,7 @@ final class ModerationRoutes {
         int limit = Cursor.limit(request, QUEUE_PAGE, PageRoutes.LIMIT_MAX);
         String after = cursors.of(request, "queue", Cursor::id).orElse("");
         services.respondFromDisk(responder, () -> {
-            List<PresentMember> queued = reader.members(QUEUE, after, Discussion.ROWS_A_PAGE_MAX + 1);
+            List<PresentMember> queued = reader.members(Subject.QUEUE, after, Discussion.ROWS_A_PAGE_MAX + 1);
             JsonBytes json = new JsonBytes(1_024).plain("{\"comments\":[");
             int looked = 0;
             for (int shown = 0;
@@ -266,7 +254,7 @@ final class ModerationRoutes {
         Optional<Discussion> discussion = discussionOf(id);
         Optional<Row> row =
                 discussion.flatMap(found -> found.find(id)).filter(found -> found.status() != Status.DELETED);
-        Subject reports = new Subject(Relation.REPORT, id);
+        Subject reports = Subject.reports(id);
         long count = reader.columns(reports).count();
         if (row.isEmpty() || (count == 0 && !needsVerdict(row.get().status()))) {
             return false;

@@ -1,7 +1,6 @@
 package dev.likewise.node.http.comments;
 
 import dev.likewise.crdt.Comment.Status;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.NodeView.Freshness;
@@ -224,10 +223,7 @@ final class PageRoutes {
         if (discussion.viewer() == null) {
             return Stream.empty();
         }
-        return services
-                .reader()
-                .membersBefore(new Subject(Relation.WROTE, discussion.viewer()), "", OWN_SEARCHED)
-                .stream()
+        return services.reader().membersBefore(Subject.writtenBy(discussion.viewer()), "", OWN_SEARCHED).stream()
                 .map(PresentMember::member)
                 .filter(id -> CommentIds.millis(id) > services.clock().millis() - OWN_MILLIS);
     }

@@ -197,11 +197,10 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         Map<String, List<Row>> rows = new HashMap<>();
         for (String id : List.copyOf(changed)) {
             changed.remove(id);
-            reads.rowsOf(id, Relation.COMMENT, Optional.empty(), 1)
-                    .forEach(place -> Row.of(place.key(), reader.register(place.key()))
-                            .ifPresent(
-                                    row -> rows.computeIfAbsent(place.subject().id(), first -> new ArrayList<>())
-                                            .add(row)));
+            reader.keyOfTopComment(id)
+                    .flatMap(key -> Row.of(key, reader.register(key)))
+                    .ifPresent(row -> rows.computeIfAbsent(row.key().subject().id(), post -> new ArrayList<>())
+                            .add(row));
         }
         rows.forEach((post, some) ->
                 Optional.ofNullable(posts.policy().getIfPresentQuietly(post)).ifPresent(list -> list.take(some)));

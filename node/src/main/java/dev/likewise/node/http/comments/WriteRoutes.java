@@ -13,6 +13,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.http.comments.Admission.Draft;
 import dev.likewise.node.http.comments.Discussion.Row;
 import dev.likewise.node.http.likes.KeyedLock;
+import dev.likewise.node.http.likes.PostPolicy;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.TapRoute;
@@ -88,7 +89,7 @@ final class WriteRoutes {
         Addition addition = new Addition(
                 CommentsApi.discussion(services, request, user), text(body), id(body, PARENT), follows(request, body));
         // Only the application may have any id that it wants. A user could take the id of another user's comment.
-        boolean trusted = request.caller().has(AuthorRoutes.WRITE_SCOPE);
+        boolean trusted = request.caller().has(PostPolicy.WRITE_SCOPE);
         Optional<String> id =
                 id(body, "id").map(sent -> trusted ? sent : addition.idFor(CommentIds.millis(sent), sent));
         Optional<ReceiptKey> key = TapRoute.key(request);
@@ -123,7 +124,7 @@ final class WriteRoutes {
     private Predicate<String> follows(Request request, JsonFields body) {
         boolean vouched = body.flag(FOLLOWER, false);
         if (vouched) {
-            services.credentials().requireScope(request, AuthorRoutes.WRITE_SCOPE);
+            services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
         }
         return author -> vouched || request.caller().scopes().contains("follows:" + author);
     }
@@ -182,10 +183,10 @@ final class WriteRoutes {
                 parent.map(row -> Subject.replies(row.top())).orElseGet(() -> Subject.comments(discussion.post())), id);
         String mention =
                 parent.filter(Row::isReply).map(row -> row.comment().author()).orElse("");
-        HybridTimestamp made = HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(CommentIds.millis(id)));
+        HybridTimestamp made = Comment.timeIn(id);
         admission.admit(new Draft(discussion, key, addition.text(), addition.follows()), responder, status -> {
             List<Write> writes = new ArrayList<>();
-            writes.add(new Write(ModerationRoutes.wroteKey(user, id), true, Optional.empty(), receipt));
+            writes.add(new Write(new RegisterKey(Subject.writtenBy(user), id), true, Optional.empty(), receipt));
             writes.addAll(queueing(id, status));
             writes.add(Write.change(key, new Comment(status, user, addition.text(), mention, 0).add(made)));
             write(addition, writes, responder);
@@ -215,9 +216,7 @@ final class WriteRoutes {
     }
 
     private static List<Write> queueing(String id, Status status) {
-        return ModerationRoutes.needsVerdict(status)
-                ? List.of(Write.set(ModerationRoutes.queueKey(id), true))
-                : List.of();
+        return ModerationRoutes.needsVerdict(status) ? List.of(Write.set(RegisterKey.queued(id), true)) : List.of();
     }
 
     private static ProblemException noParent() {

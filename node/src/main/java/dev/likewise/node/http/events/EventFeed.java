@@ -104,9 +104,7 @@ final class EventFeed {
     /** Empty for a reply whose parent has not arrived, or is forgotten. */
     private Optional<String> postOf(Subject subject) {
         return subject.relation() == Relation.REPLY
-                ? reader.rowsOf(subject.id(), Relation.COMMENT, Optional.empty(), 1).stream()
-                        .findFirst()
-                        .map(row -> row.subject().id())
+                ? reader.keyOfTopComment(subject.id()).map(key -> key.subject().id())
                 : Optional.of(subject.id());
     }
 

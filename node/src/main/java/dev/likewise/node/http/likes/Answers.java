@@ -48,6 +48,8 @@ public final class Answers {
     /** Data that changes rarely. */
     static final HeaderBlock HALF_A_MINUTE = JSON.and("Cache-Control", "public, max-age=30");
 
+    private static final HeaderBlock NO_BODY = HeaderBlock.of("Cache-Control", "no-store");
+
     private static final byte[] COUNT = JsonBytes.ascii("\"count\":");
     private static final byte[] DISPLAY = JsonBytes.ascii(",\"display\":\"");
     private static final byte[] APPROX = JsonBytes.ascii("\",\"approx\":");
@@ -71,6 +73,11 @@ public final class Answers {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     private Answers() {}
+
+    /** The answer 204. No cache keeps it. */
+    public static Response noContent() {
+        return Response.empty(HttpResponseStatus.NO_CONTENT, NO_BODY);
+    }
 
     /** {@link #PUBLIC}, unless this node does not know yet how old its data is. */
     public static HeaderBlock anonymous(Freshness freshness) {

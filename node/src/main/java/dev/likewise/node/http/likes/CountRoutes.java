@@ -99,7 +99,7 @@ final class CountRoutes {
         boolean hidden = reader.isHidden(post.id(), user);
 
         JsonBytes json = new JsonBytes(USUAL_BYTES + post.id().length());
-        Answers.count(json.raw(POST).string(post.id()).raw(','), withOwnTap(columns, like), hidden);
+        Answers.count(json.raw(POST).string(post.id()).raw(','), like.count(columns), hidden);
         // A short sample, or an ETag that changes with the sample, would reveal a hidden count.
         if (!hidden) {
             Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
@@ -164,7 +164,7 @@ final class CountRoutes {
             if (user == null) {
                 Answers.count(json, columns[i].count(), hidden[i]);
             } else {
-                Answers.count(json, withOwnTap(columns[i], likes.get(i)), hidden[i]);
+                Answers.count(json, likes.get(i).count(columns[i]), hidden[i]);
                 Answers.liked(json, likes.get(i));
             }
             extras(json, with, posts.get(i), user, session);
@@ -207,7 +207,7 @@ final class CountRoutes {
             throw new ProblemException(ProblemType.NOT_FOUND, "no like of this user")
                     .with(Answers.SESSION, SessionToken.encode(user, session));
         }
-        long count = withOwnTap(reader.columns(key.subject()), like);
+        long count = like.count(reader.columns(key.subject()));
         JsonBytes json = Answers.postAndUser(new JsonBytes(USUAL_BYTES).raw('{'), key);
         Answers.count(Answers.liked(json, true).raw(','), count, reader.isHidden(post, user));
         // A like that only the session knows has no version here.
@@ -215,11 +215,6 @@ final class CountRoutes {
             Answers.version(json, register.stamp());
         }
         return Answers.forUser(json.raw('}'), user, session);
-    }
-
-    /** The count, including the user's tap that has not arrived at this node yet. */
-    private static long withOwnTap(PnVector columns, SessionOverlay like) {
-        return Math.max(0, columns.raw() + like.delta());
     }
 
     private static JsonBytes memberName(JsonBytes json, List<String> names, int index) {

@@ -166,6 +166,13 @@ public final class LikeReader {
         return disk().rowsOf(member, relation, after, max);
     }
 
+    /** The key of a top comment, which names its post; empty if the comment has not arrived here. */
+    public Optional<RegisterKey> keyOfTopComment(String id) {
+        return rowsOf(id, Relation.COMMENT, Optional.empty(), 1).stream()
+                .findFirst()
+                .map(MemberRow::key);
+    }
+
     /** As {@link #members}, without visitors. It jumps over all visitors at once, however many there are. */
     List<PresentMember> namedLikers(Subject post, String after, int max) {
         List<PresentMember> page = members(post, after, max);

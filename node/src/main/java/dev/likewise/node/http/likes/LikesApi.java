@@ -5,18 +5,15 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
-import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -26,7 +23,6 @@ public final class LikesApi {
     public static final int POSTS_MAX = 200;
 
     private static final int RETRY_SECONDS = 1;
-    private static final HeaderBlock NO_STORE = HeaderBlock.of("Cache-Control", "no-store");
 
     private LikesApi() {}
 
@@ -93,7 +89,7 @@ public final class LikesApi {
     }
 
     private static void ping(Request request, Responder responder) {
-        responder.respond(Response.empty(HttpResponseStatus.NO_CONTENT, NO_STORE));
+        responder.respond(Answers.noContent());
     }
 
     /**

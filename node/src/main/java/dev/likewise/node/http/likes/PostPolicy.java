@@ -19,6 +19,9 @@ import java.util.Set;
  * @param severalReactions whether a user may have more than one reaction
  */
 public record PostPolicy(String comments, boolean approveFirst, String deleted, boolean severalReactions) {
+    /** The scope of the application, which may act for each post's author. */
+    public static final String WRITE_SCOPE = "posts:write";
+
     private static final PostPolicy DEFAULT = new PostPolicy("on", false, "marker", false);
     private static final Set<String> FIELDS = Set.of("comments", "approve_first", "deleted", "several_reactions");
 

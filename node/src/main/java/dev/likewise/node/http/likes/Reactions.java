@@ -84,13 +84,8 @@ public final class Reactions {
      */
     public record Tally(List<Long> counts, List<Integer> mine) {}
 
-    /** The reactions in the columns of a post's likes. */
-    public Tally tally(PnVector likes) {
-        return tally(likes, SessionOverlay.NONE, SessionOverlay.NONE);
-    }
-
     /**
-     * As {@link #tally(PnVector)}, for a user.
+     * The reactions in the columns of a post's likes, as one user sees them.
      *
      * @param counted the user's like, as the columns count it
      * @param shown the user's like, with the tap that only the session knows yet

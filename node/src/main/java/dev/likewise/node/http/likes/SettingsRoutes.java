@@ -24,7 +24,6 @@ import java.util.Set;
  * the last PUT wins in every region.
  */
 final class SettingsRoutes {
-    private static final String WRITE_SCOPE = "posts:write";
     private static final String AUTHOR = "author";
     private static final String HIDE_COUNT = "hide_count";
     private static final String HIDE_COUNTS = "hide_counts";
@@ -44,7 +43,7 @@ final class SettingsRoutes {
 
     void changePost(Request request, Responder responder) {
         String post = request.pathId("post");
-        services.credentials().requireScope(request, WRITE_SCOPE);
+        services.credentials().requireScope(request, PostPolicy.WRITE_SCOPE);
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(AUTHOR, HIDE_COUNT));
         Optional<String> author = body.idOrNull(AUTHOR);

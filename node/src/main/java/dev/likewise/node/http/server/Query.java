@@ -52,11 +52,12 @@ public final class Query {
      * @throws ProblemException 400 if a word is not known
      */
     public Set<String> words(String name, List<String> known) {
-        if (!has(name)) {
+        List<String> values = values(name);
+        if (values.stream().allMatch(String::isEmpty)) {
             return Set.of();
         }
         Set<String> words = new LinkedHashSet<>();
-        values(name).forEach(value -> words.addAll(List.of(value.split(",", -1))));
+        values.forEach(value -> words.addAll(List.of(value.split(",", -1))));
         if (!known.containsAll(words)) {
             throw ProblemException.field(name, name + ": another value (expected: " + String.join(", ", known) + ")");
         }

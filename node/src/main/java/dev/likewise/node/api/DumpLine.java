@@ -23,8 +23,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One line of an import or an export: a like, a base count, a share, a save or a setting (ADR 0027). The admin port and the command line
- * share it. A text that the line does not have is empty.
+ * One line of an import or an export: a like, a base count, a share, a save or a setting (ADR 0027). The admin
+ * port and the command line share it. A text that the line does not have is empty.
  *
  * @param post empty only for {@link #HIDE_COUNTS}
  * @param user empty for a base count and for {@link #HIDE_COUNT}

@@ -51,7 +51,8 @@ public interface Reads {
     List<PresentMember> membersBefore(Subject subject, String before, int max);
 
     /**
-     * The present registers of a member in one relation, such as the likes of a user, newest first; as fresh as {@link #members}.
+     * The present registers of a member in one relation, such as the likes of a user, newest first; as fresh as
+     * {@link #members}.
      *
      * @param after the last row of the page before; empty for the first page
      * @param max how many at most, from 1 to 1,001

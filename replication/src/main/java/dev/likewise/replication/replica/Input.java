@@ -215,7 +215,7 @@ public sealed interface Input {
         }
 
         private Register apply(Register old, Stamp stamp) {
-            // A removal must also win over a rank that it did not know.
+            // A removal without a rank takes the rank of the old register. Otherwise it would lose to that register.
             return CountingRule.tap(old, weight, kind, weight > 0 || body.isRanked() ? body : old.body(), date, stamp);
         }
 

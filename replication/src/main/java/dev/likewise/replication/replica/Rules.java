@@ -67,9 +67,9 @@ class Rules {
     }
 
     /**
-     * Whether a local tap may write a register. A ranked register must not begin at or below the horizon: its key may
-     * have a final tombstone that is purged here, and that another replica still has. A final register may: its stamp is
-     * above the horizon, so it wins over that tombstone everywhere.
+     * Whether a local tap may write a register. A ranked register must not begin at or below the horizon. This
+     * replica may have purged a final tombstone of its key, while another replica still has that tombstone. The rule
+     * does not apply to a final register: its stamp is above the horizon, so it wins over that tombstone everywhere.
      */
     boolean mayWrite(Register made, Register old, HybridTimestamp horizon) {
         boolean begins = old.isNever() && made.body().isRanked() && !made.body().isFinal();

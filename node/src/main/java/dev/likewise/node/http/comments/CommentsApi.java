@@ -98,7 +98,7 @@ public final class CommentsApi implements AutoCloseable {
         return pages::preview;
     }
 
-    /** Starts the thread of the rankings. The node must tell the result of all changes. */
+    /** Starts the thread of the rankings. The caller must report each change of a count to the returned watch. */
     public CountWatch start() {
         rankings.start();
         return rankings;

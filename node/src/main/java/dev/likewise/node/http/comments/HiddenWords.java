@@ -22,7 +22,7 @@ final class HiddenWords {
     /** Hides nothing. */
     static final HiddenWords NONE = new HiddenWords(List.of());
 
-    // Each character of a first line looks like the one below it. Capitals have their own lines: Η is H, but η is n.
+    // Each character of FOREIGN looks like the one at the same place in LATIN. Case matters: Η is H, but η is n.
     private static final String FOREIGN =
             "АВЕКМНОРСТУХЅІЈΑΒΕΖΗΙΚΜΝΟΡΤΥΧавекмнорстухѕіјԁԛԝαβεηικνορτυχıłøđᴀʙᴄᴅᴇꜰɢʜɪᴊᴋʟᴍɴᴏᴘʀꜱᴛᴜᴠᴡʏᴢ";
     private static final String LATIN =

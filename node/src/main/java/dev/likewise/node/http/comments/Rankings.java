@@ -54,7 +54,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     /** The post's author is looked for among this many of the first replies. */
     private static final int REPLIES_SEARCHED = 50;
 
-    /** No comment has 2^this points. So a scan can end at comments that are this many doublings below the list. */
+    /** A comment has fewer than 2³⁰ points. So a scan can end at comments that are 30 doublings below the list. */
     private static final int POINTS_BITS = 30;
 
     /** All lists together hold this many entries at most, about 40 MB. The least used lists go first. */

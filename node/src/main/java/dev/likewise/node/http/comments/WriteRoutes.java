@@ -245,7 +245,7 @@ final class WriteRoutes {
         services.pool().run(responder, () -> {
             Row row = discussion.require(id, found -> discussion.isViewers(found) || discussion.seesLiving(found));
             requireEditable(discussion, row);
-            // Who has commented was a follower then.
+            // An edit needs no proof of following, because the comment has passed that check.
             admission.admit(new Draft(discussion, row.key(), text, author -> true), responder, status -> {
                 List<Write> writes = new ArrayList<>(queueing(id, status));
                 writes.add(Write.change(row.key(), whileVisible(Comment.edit(user, text, status))));

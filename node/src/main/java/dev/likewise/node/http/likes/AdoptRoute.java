@@ -41,8 +41,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>A register notes which account adopts the visitor. Other accounts get nothing from then on.
- *   <li>The account likes each post at the time of the visitor's like, and with its reaction. So a later unlike of the account wins, in
- *       whichever order and region the two are written.
+ *   <li>The account likes each post at the time of the visitor's like, and with its reaction. So a later unlike
+ *       of the account wins, in whichever order and region the two are written.
  *   <li>The visitor takes the likes back.
  * </ol>
  */

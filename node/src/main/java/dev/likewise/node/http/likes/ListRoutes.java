@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists that are read a page at a time: the likers of a post, and the likes, shares and saves of a user. Each route reads one row more
- * than the limit, to learn whether another page follows.
+ * Lists that are read a page at a time: the likers of a post, and the likes, shares and saves of a user. Each route
+ * reads one row more than the limit, to learn whether another page follows.
  */
 final class ListRoutes {
     private static final int LIMIT_DEFAULT = 50;
@@ -73,8 +73,8 @@ final class ListRoutes {
     }
 
     /**
-     * {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out comments, and posts that the session has unliked.
-     * It cannot add posts that only the session has liked, because a session holds only hashes of ids.
+     * {@code GET /v1/me/likes}: the user's likes, newest first. The list leaves out comments, and posts that the session
+     * has unliked. It cannot add posts that only the session has liked, because a session holds only hashes of ids.
      */
     void myLikes(Request request, Responder responder) {
         if (request.query().text("post") != null) {

@@ -15,7 +15,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The text form of a {@link Session}: base64url of a format byte, the user's hash, 16 bytes for each tap (the post's
- * hash, then time and liked in one number), and the CRC-32C of all these bytes. If a tap has a reaction, the format is 2, and each tap has one more byte for it. At most 380 characters.
+ * hash, then time and liked in one number), and the CRC-32C of all these bytes. If a tap has a reaction, the format is
+ * 2, and each tap has one more byte for it. At most 380 characters.
  *
  * <p>The checksum finds damage, not fraud: a forged token deceives only the user who forged it. The token of another
  * user counts as an empty session.

@@ -139,8 +139,9 @@ public final class TapRoute implements Route {
     }
 
     /**
-     * Method, path and headers describe a tap completely, except for its reaction. Anything more is refused, because the client might get the
-     * opposite of what it meant: a POST is a like, even with {@code {"action":"unlike"}} in its body.
+     * Method, path and headers describe a tap completely, except for its reaction. Anything more is refused, because the
+     * client might get the opposite of what it meant: a POST is a like, even with {@code {"action":"unlike"}} in its
+     * body.
      */
     private void requireNothingElse(Request request) {
         String is =

@@ -136,7 +136,9 @@ class SessionHopTest {
                         .until(() -> !us.view().peers().isEmpty()
                                 && us.view().peers().get(0).state().equals("up"));
                 eu.faults().orElseThrow().putLinkFault("us", CUT);
-                long tappedAt = System.nanoTime();
+                // An age does not include the way of its request. So the like must be older than the unlike by more
+                // than that way takes, also on a busy machine.
+                long tappedAt = System.nanoTime() - LIMIT.toNanos();
                 List<Integer> statuses = new ArrayList<>();
                 statuses.add(client.like(us, "p").statusCode());
                 statuses.add(client.unlike(us, "p").statusCode());

@@ -36,8 +36,10 @@
     <assertj.version>3.27.7</assertj.version>
     <autoservice.version>1.1.1</autoservice.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <aws.version>2.59.7</aws.version>
     <bucket4j.version>8.15.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <datasketches.version>6.2.0</datasketches.version>
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jedis.version>6.2.0</jedis.version>
@@ -46,6 +48,7 @@
     <jmh.version>1.37</jmh.version>
     <jsonschema.version>1.5.9</jsonschema.version>
     <junit.version>6.1.3</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -241,6 +244,16 @@
         <version>${tcnative.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.datasketches</groupId>
+        <artifactId>datasketches-java</artifactId>
+        <version>${datasketches.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
@@ -301,6 +314,30 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

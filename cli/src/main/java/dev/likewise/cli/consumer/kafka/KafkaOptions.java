@@ -1,0 +1,58 @@
+package dev.likewise.cli.consumer.kafka;
+
+import dev.likewise.cli.shell.Failure;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.CommonClientConfigs;
+import picocli.CommandLine.Option;
+
+/** The options that say how to reach Kafka. A command takes them in with {@code @Mixin}. */
+public final class KafkaOptions {
+    @Option(names = "--bootstrap", paramLabel = "HOST:PORT", description = "Kafka's brokers, with commas between them.")
+    String bootstrap;
+
+    @Option(
+            names = "--kafka-config",
+            paramLabel = "FILE",
+            description = "A properties file with settings for Kafka's client, such as TLS and SASL.")
+    Path file;
+
+    /** Whether the user has given one of these options. */
+    public boolean isGiven() {
+        return bootstrap != null || file != null;
+    }
+
+    /**
+     * The settings for a producer, a consumer or an admin client. Each call returns a new map. The caller puts in the
+     * settings that it depends on, so the file cannot change those.
+     *
+     * @throws Failure if the file cannot be read, or if no broker is named
+     */
+    public Map<String, Object> settings() {
+        Map<String, Object> settings = new HashMap<>();
+        // Else the client sends its own metrics to brokers that ask for them.
+        settings.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, "false");
+        if (file != null) {
+            Properties properties = new Properties();
+            try (Reader reader = Files.newBufferedReader(file)) {
+                properties.load(reader);
+            } catch (IOException e) {
+                throw Failure.usage(
+                        "--kafka-config: cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+            }
+            properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
+        }
+        if (bootstrap != null) {
+            settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
+        }
+        if (!settings.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {
+            throw Failure.usage("--bootstrap is missing (expected: HOST:PORT of a Kafka broker)");
+        }
+        return settings;
+    }
+}

@@ -1,5 +1,7 @@
 package dev.likewise.crdt;
 
+import java.util.UUID;
+
 /**
  * The key of one register: a set and one of its members.
  *
@@ -35,6 +37,11 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
     /** The register that is present while a comment is pinned. */
     public static RegisterKey pin(String post, String comment) {
         return new RegisterKey(Subject.pins(post), comment);
+    }
+
+    /** The key for a sketch of viewers from an export. It depends on the bytes, so it replaces no other sketch. */
+    public static RegisterKey importedSketch(String post, Body sketch) {
+        return new RegisterKey(Subject.viewers(post), "import-" + UUID.nameUUIDFromBytes(sketch.bytes()));
     }
 
     /** Whether this is the key of a {@linkplain #base base count}. */

@@ -62,6 +62,16 @@ public final class Relation {
     /** (SAVE, post, user): the user has saved the post. */
     public static final int SAVE = 19;
 
+    /**
+     * (VIEWERS, post, name of a sketch): the body is a sketch of some viewers of the post, without a rank. The post's
+     * viewers are the union of all present sketches (ADR 0036).
+     *
+     * <p>A replica replaces the sketch that has its own name, so nobody else may write a sketch under that name. An
+     * import must take a new key from {@link RegisterKey#importedSketch}, and must leave tombstones out. It may bring
+     * the same viewers twice, because a union counts them once.
+     */
+    public static final int VIEWERS = 20;
+
     /** (REACTION + kind, post, user), for all {@link Register#KINDS}: one of several reactions of a user. */
     public static final int REACTION = 64;
 

@@ -31,6 +31,11 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         return new Subject(Relation.REPLY, comment);
     }
 
+    /** The subject for the sketches of a post's viewers. */
+    public static Subject viewers(String post) {
+        return new Subject(Relation.VIEWERS, post);
+    }
+
     /** The subject for the pinned comments of a post. */
     public static Subject pins(String post) {
         return new Subject(Relation.PINNED, post);

@@ -42,7 +42,8 @@ public record Erasure(Kind kind, String id) {
             Relation.PINNED,
             Relation.COMMENT_SETTINGS,
             Relation.SHARE,
-            Relation.SAVE);
+            Relation.SAVE,
+            Relation.VIEWERS);
 
     /** The relations whose subjects are users. */
     public static final Set<Integer> OF_USER = Set.of(

@@ -46,6 +46,7 @@ final class Labels {
             case Relation.QUEUE -> "queue";
             case Relation.SHARE -> "shares";
             case Relation.SAVE -> "saves";
+            case Relation.VIEWERS -> "sketches of viewers";
             default ->
                 Relation.isReaction(relation) ? "reaction " + (relation - Relation.REACTION) + " of several" : "";
         };

@@ -2303,7 +2303,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: Add likes with their dates, base counts and settings. Sending lines again changes nothing.
+      summary: Add likes with their dates, base counts, comments and settings. Sending lines again changes nothing.
       description: |
         Up to 10,000 lines and 8 MiB. If one line is bad, the answer is 400 and names it, and nothing is written. A node
         that joins, or has many waiting taps, answers 503.
@@ -2357,7 +2357,7 @@ paths:
       security:
         - {}
         - adminToken: []
-      summary: One page of all likes, base counts and settings. A page may be empty although more pages follow.
+      summary: One page of all likes, base counts, comments and settings. A page may be empty although more pages follow.
       parameters:
         - name: cursor
           in: query
@@ -4549,7 +4549,14 @@ components:
           maximum: 500000000
         setting:
           type: string
-          enum: [author, hide_count, hide_counts, share, save]
+          description: what the line is, if it is no like; docs/moving.md says which members each setting has
+          enum: [author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report, queued,
+            comment_settings, hidden_words, block, restrict, adopted, forgotten, forget_user, forget_post]
+        setting_key:
+          $ref: "#/components/schemas/Id"
+        setting_value:
+          description: a JSON object as a text, such as the status and the text of a comment
+          type: string
         reaction_kind:
           description: the place of a like's reaction in the setting `reactions`; missing for the first one
           type: integer

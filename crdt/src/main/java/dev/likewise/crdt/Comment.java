@@ -92,13 +92,22 @@ public record Comment(Status status, String author, String text, String mention,
         if (!register.present()) {
             return Optional.empty();
         }
-        Status status = Status.ofKind(register.kind());
+        return Optional.of(of(register.kind(), register.body()));
+    }
+
+    /**
+     * The comment in the kind and the body of a present register.
+     *
+     * @throws IllegalArgumentException if they hold something else
+     */
+    public static Comment of(int kind, Body body) {
+        Status status = Status.ofKind(kind);
         if (status == Status.DELETED) {
-            return Optional.of(DELETED);
+            return DELETED;
         }
-        Canonical.Input in = new Canonical.Input(register.body().bytes());
+        Canonical.Input in = new Canonical.Input(body.bytes());
         // A later version may add fields at the end.
-        return Optional.of(new Comment(status, in.text(), in.text(), in.text(), in.unsigned()));
+        return new Comment(status, in.text(), in.text(), in.text(), in.unsigned());
     }
 
     /**
@@ -200,7 +209,11 @@ public record Comment(Status status, String author, String text, String mention,
         return CountingRule.tap(old, 1, status.kind(), body(rank), old.since(), stamp);
     }
 
-    private Body body(long rank) {
+    /** The body of this comment's register. A deleted comment always has the highest rank. */
+    public Body body(long rank) {
+        if (status == Status.DELETED) {
+            return Body.ERASED;
+        }
         Canonical.Output out = new Canonical.Output();
         out.text(author);
         out.text(text);

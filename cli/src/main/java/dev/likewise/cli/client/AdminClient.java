@@ -2,8 +2,6 @@ package dev.likewise.cli.client;
 
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
-import dev.likewise.node.api.DumpLine;
-import dev.likewise.node.api.DumpLine.Outcome;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Health;
@@ -14,6 +12,8 @@ import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.Digests;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.api.Retirements.Retired;
+import dev.likewise.node.http.admin.DumpLine;
+import dev.likewise.node.http.admin.DumpLine.Outcome;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonText;
 import java.net.URI;

@@ -9,8 +9,8 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.DumpLine;
 import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonText;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description =
-                "Writes all likes with their dates and reactions, the base counts, shares, saves, authors and hidden"
-                        + " counts, as a file that import reads. Comments are not exported. Taps continue meanwhile.",
+                "Writes all likes with their dates and reactions, the base counts, comments, shares, saves and settings,"
+                        + " as a file that import reads. Taps continue meanwhile.",
         footer = {
             "",
             "Examples:",
@@ -63,6 +63,7 @@ public final class ExportCommand extends ClientCommand {
 
     private long likes;
     private long baseCounts;
+    private long comments;
     private long settings;
 
     public ExportCommand(Shell shell) {
@@ -91,17 +92,18 @@ public final class ExportCommand extends ClientCommand {
         } catch (IOException e) {
             throw Failure.usage("cannot write " + file + " (" + Failure.fileReason(e) + ")", e);
         }
-        String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + " and "
-                + Text.count(settings, "setting") + " from " + status.label();
+        String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
+                + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
+                + status.label();
         if (toFile) {
-            output.result(new Exported(file.toString(), likes, baseCounts, settings, begun), summary);
+            output.result(new Exported(file.toString(), likes, baseCounts, comments, settings, begun), summary);
         } else {
             output.note(summary);
         }
         return ExitCode.OK;
     }
 
-    private record Exported(String file, long likes, long baseCounts, long settings, Instant asOf) {}
+    private record Exported(String file, long likes, long baseCounts, long comments, long settings, Instant asOf) {}
 
     /** The file gets its name only when it is complete, so nobody takes half an export for a whole one. */
     private void writeFile(AdminClient node, Instant begun, Output output) throws IOException {
@@ -129,7 +131,7 @@ public final class ExportCommand extends ClientCommand {
     private void write(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
         // Progress would mix with lines on the same terminal.
         boolean progress = output.progressWanted() && !(file.toString().equals("-") && shell.outIsTerminal());
-        out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind\n");
+        out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n");
         Optional<String> cursor = Optional.empty();
         do {
             Optional<String> from = cursor;
@@ -139,7 +141,8 @@ public final class ExportCommand extends ClientCommand {
             for (DumpLine line : page.lines()) {
                 likes += line.isLike() ? 1 : 0;
                 baseCounts += line.isBase() ? 1 : 0;
-                settings += line.setting().isEmpty() ? 0 : 1;
+                comments += line.isComment() ? 1 : 0;
+                settings += line.setting().isEmpty() || line.isComment() ? 0 : 1;
                 text.append(ndjson ? json(line) : csv(line)).append('\n');
             }
             out.append(text).flush();
@@ -161,7 +164,11 @@ public final class ExportCommand extends ClientCommand {
                 + ','
                 + line.setting()
                 + ','
-                + (line.reactionKind() == 0 ? "" : Integer.toString(line.reactionKind()));
+                + (line.reactionKind() == 0 ? "" : Integer.toString(line.reactionKind()))
+                + ','
+                + quoted(line.settingKey())
+                + ','
+                + quoted(line.settingValue());
     }
 
     private static String quoted(String id) {
@@ -176,6 +183,8 @@ public final class ExportCommand extends ClientCommand {
         json.put("base_count", line.isBase() ? line.baseCount() : "");
         json.put("setting", line.setting());
         json.put("reaction_kind", line.reactionKind() == 0 ? "" : line.reactionKind());
+        json.put("setting_key", line.settingKey());
+        json.put("setting_value", line.settingValue());
         json.values().removeIf(""::equals);
         return JsonText.of(json);
     }

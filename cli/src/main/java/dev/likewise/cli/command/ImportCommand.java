@@ -14,8 +14,8 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.node.api.DumpLine.Outcome;
 import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.http.admin.DumpLine.Outcome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -94,8 +94,8 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--column",
             paramLabel = "NAME=ROLE",
-            description =
-                    "What a column is: post, user, date, base_count, total, setting, reaction_kind or skip; repeatable.")
+            description = "What a column is: post, user, date, base_count, total, setting, reaction_kind, setting_key,"
+                    + " setting_value or skip; repeatable.")
     Map<String, String> roles = new LinkedHashMap<>();
 
     @Option(

@@ -6,8 +6,8 @@ import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.ProgressBar;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.node.api.DumpLine;
-import dev.likewise.node.api.DumpLine.Outcome;
+import dev.likewise.node.http.admin.DumpLine;
+import dev.likewise.node.http.admin.DumpLine.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,8 +26,9 @@ import java.util.function.Supplier;
  * one other thread sends. So the nodes get the lines in the order of the file.
  */
 final class Transfer {
-    /** With the longest ids, a batch still fits the node's default limit of 8 MiB. */
     private static final int BATCH_LINES = 8_192;
+    /** The node's default limit. Only lines with texts can reach it. */
+    private static final int BATCH_BYTES_MAX = 8 << 20;
 
     /** How often a log gets a line of progress. A terminal gets one for each batch. */
     private static final Duration LOG_EVERY = Duration.ofSeconds(15);
@@ -163,6 +164,7 @@ final class Transfer {
         private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import"));
         private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
         private Batch batch = new Batch();
+        private int batchBytes;
         private long done;
         private long loggedNanos = time.nanos();
 
@@ -174,6 +176,10 @@ final class Transfer {
         void run() {
             try {
                 dump.forEach((line, number) -> {
+                    if (batchBytes + line.bytesMax() > BATCH_BYTES_MAX) {
+                        flush();
+                    }
+                    batchBytes += line.bytesMax();
                     batch.lines().add(line);
                     batch.numbers().add(number);
                     if (batch.lines().size() == BATCH_LINES) {
@@ -195,6 +201,7 @@ final class Transfer {
         private void flush() {
             Batch full = batch;
             batch = new Batch();
+            batchBytes = 0;
             sending.join();
             if (!full.lines().isEmpty()) {
                 sending = CompletableFuture.runAsync(

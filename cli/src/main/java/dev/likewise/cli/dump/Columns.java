@@ -41,6 +41,8 @@ public final class Columns {
         TOTAL("total count likes likecount likescount totallikes numlikes"),
         SETTING("setting"),
         REACTION_KIND("reactionkind"),
+        SETTING_KEY("settingkey"),
+        SETTING_VALUE("settingvalue"),
         SKIP("");
 
         private final String names;
@@ -72,7 +74,7 @@ public final class Columns {
                                 .orElseThrow(
                                         () -> Failure.usage(
                                                 "--column: '" + label
-                                                        + "' (expected: NAME=post, user, date, base_count, total, setting, reaction_kind or skip)"))));
+                                                        + "' (expected: NAME=post, user, date, base_count, total, setting, reaction_kind, setting_key, setting_value or skip)"))));
         givenRoles = Set.copyOf(roles.values());
     }
 

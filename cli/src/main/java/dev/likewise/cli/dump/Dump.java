@@ -5,7 +5,7 @@ import dev.likewise.cli.dump.Rows.Row;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.Register;
-import dev.likewise.node.api.DumpLine;
+import dev.likewise.node.http.admin.DumpLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -187,7 +187,9 @@ public final class Dump {
                     micros,
                     base.isEmpty() ? DumpLine.NO_BASE : count("base_count", base),
                     setting,
-                    kind.isEmpty() ? 0 : reactionKind(kind));
+                    kind.isEmpty() ? 0 : reactionKind(kind),
+                    row.get(Role.SETTING_KEY),
+                    row.get(Role.SETTING_VALUE));
             undated += dated ? 0 : 1;
             return line;
         }

@@ -43,7 +43,8 @@ class MovingTest {
     private static final int LIKES = Integer.getInteger("likes", 25_000);
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final String HEADER = "post,user,date,base_count,setting\n";
-    private static final String EXPORT_HEADER = "post,user,date,base_count,setting,reaction_kind\n";
+    private static final String EXPORT_HEADER =
+            "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n";
     private static final String OLD = "2016-03-01T10:00:00.000001Z";
 
     @TempDir
@@ -95,7 +96,7 @@ class MovingTest {
                 q,ann,DATE,,save,
                 q,,DATE,,hide_count,
                 ,cy,DATE,,hide_counts,
-                """.replace("DATE", OLD);
+                """.replace("DATE", OLD).replace("\n", ",,\n");
         Path packed = dir.resolve("all.ndjson.gz");
 
         ok(run(from, "import", file(text)));
@@ -196,7 +197,7 @@ class MovingTest {
         ok(run(us, "import", onlyAnn));
         ok(run(us, "import", file("post,user,date\np,cy," + OLD + "\n"), "--strict"));
         ok(run(us, "import", both, "--force", "--strict"));
-        assertThat(ok(run(us, "export")).lines()).contains("p,bob," + OLD + ",,,", "p,cy," + OLD + ",,,");
+        assertThat(ok(run(us, "export")).lines()).contains("p,bob," + OLD + ",,,,,", "p,cy," + OLD + ",,,,,");
     }
 
     @Test
@@ -353,7 +354,8 @@ class MovingTest {
             for (int i = 0; i < likes; i++) {
                 // The last digit differs between the likes of one user, so no line comes twice.
                 long post = Math.round(Math.pow(random.nextDouble(), 3) * likes / 100) * 100 + i / users;
-                out.write("p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,,\n");
+                out.write(
+                        "p" + post + ",u" + i % users + "," + Dates.text(now - random.nextLong(tenYears)) + ",,,,,\n");
             }
         }
         return file;

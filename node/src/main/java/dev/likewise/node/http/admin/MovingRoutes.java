@@ -7,12 +7,10 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.DatedTaps;
-import dev.likewise.node.api.DumpLine;
-import dev.likewise.node.api.DumpLine.Outcome;
-import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.http.admin.DumpLine.Outcome;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -22,10 +20,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.json.JsonException;
-import dev.likewise.replication.replica.Input.Dated;
-import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
-import dev.likewise.replication.store.StoredRegister;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -35,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /** Imports and exports (ADR 0027). The node keeps no state between two requests, so a client may repeat each one. */
 record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool pool) {
@@ -44,14 +39,10 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
     private static final String CURSOR = "cursor";
     private static final int RETRY_SECONDS = 1;
 
-    /** How far the clock of the source may be ahead. */
-    private static final long SKEW_MILLIS = 1_000;
-
-    /** One change of a post's settings writes its author first, and its hidden count within this time. */
-    private static final long SAME_CHANGE_MILLIS = 60_000;
-
-    /** A post has several authors only after concurrent changes. */
-    private static final int AUTHORS_MAX = 100;
+    /** A page of an export ends when its bodies have this many bytes. */
+    private static final int PAGE_BODY_BYTES = 1 << 20;
+    /** How many registers an export reads at once. Each may have a body of 12 KiB. */
+    private static final int READ_REGISTERS = 500;
 
     private static final HeaderBlock LINES =
             HeaderBlock.of("Content-Type", "application/x-ndjson", "Cache-Control", "no-store");
@@ -70,12 +61,12 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         }
         byte[] body = request.body();
         pool.runBulk(responder, () -> {
-            List<Dated> lines = decode(body);
-            List<Outcome> outcomes = judge(lines, dumpedMicros);
+            Importer importer = new Importer(decode(body), dumpedMicros, reads, view, clock.millis());
             if (!dryRun) {
-                writeMissing(lines, outcomes);
+                write(importer);
             }
-            List<String> labels = outcomes.stream().map(Outcome::label).toList();
+            List<String> labels =
+                    importer.outcomes().stream().map(Outcome::label).toList();
             responder.respond(AdminApi.json(HttpResponseStatus.OK, Map.of("outcomes", labels)));
         });
     }
@@ -106,101 +97,17 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         }
     }
 
-    private static List<Dated> decode(byte[] body) {
+    private static List<DumpLine> decode(byte[] body) {
         try {
-            return DumpLine.decode(body).stream().map(DumpLine::tap).toList();
+            return DumpLine.decode(body);
         } catch (JsonException e) {
             throw new ProblemException(ProblemType.BAD_REQUEST, e.getMessage());
         }
     }
 
-    /** The outcomes of a dry run. */
-    private List<Outcome> judge(List<Dated> lines, long dumpedMicros) {
-        List<StoredRegister> held =
-                reads.registers(lines.stream().map(Dated::key).toList());
-        // After the registers: a tombstone that they lack has moved the horizon before.
-        boolean tooOld =
-                view.shards().stream().anyMatch(shard -> shard.horizon().micros() > dumpedMicros);
-        BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(reads);
-        long latestMillis = clock.millis() + SKEW_MILLIS;
-        List<Outcome> outcomes = new ArrayList<>(lines.size());
-        for (int i = 0; i < lines.size(); i++) {
-            Dated line = lines.get(i);
-            Outcome outcome = compare(line, held.get(i).register());
-            if (line.date().millis() > latestMillis) {
-                outcome = Outcome.FUTURE;
-            } else if ((outcome == Outcome.MISSING || outcome == Outcome.OVERRULED)
-                    && forgotten.test(line.key(), line.date())) {
-                outcome = Outcome.FORGOTTEN;
-            } else if (outcome == Outcome.MISSING && hasNewerAuthor(line)) {
-                outcome = Outcome.OVERRULED;
-            } else if (outcome == Outcome.MISSING && tooOld) {
-                outcome = Outcome.TOO_OLD;
-            }
-            outcomes.add(outcome);
-        }
-        return outcomes;
-    }
-
-    /**
-     * Whether the post's settings are newer than an author's line. Each author has a register of its own, and "no author"
-     * has none. But each change of the settings also writes the register of the hidden count.
-     */
-    private boolean hasNewerAuthor(Dated line) {
-        Subject authors = line.key().subject();
-        if (authors.relation() != Relation.AUTHOR) {
-            return false;
-        }
-        long changedMillis = reads.registers(List.of(RegisterKey.hideCount(authors.id())))
-                .get(0)
-                .register()
-                .stamp()
-                .time()
-                .millis();
-        return changedMillis > line.date().millis() + SAME_CHANGE_MILLIS
-                || reads.members(authors, "", AUTHORS_MAX).stream()
-                        .anyMatch(other -> other.register().since().compareTo(line.date()) > 0);
-    }
-
-    private static Outcome compare(Dated line, Register held) {
-        if (held.weight() != line.weight()) {
-            return line.isSupersededBy(held) ? Outcome.OVERRULED : Outcome.MISSING;
-        }
-        boolean isLike =
-                line.key().subject().relation() == Relation.LIKE && !line.key().isBase();
-        return isLike && held.since().micros() != line.date().micros() ? Outcome.OTHER_DATE : Outcome.THERE;
-    }
-
-    /**
-     * Writes the missing lines, and replaces their outcomes. A user may have tapped since {@link #judge}. Also writes a
-     * base count that is there, because its date must win over older lines with other numbers.
-     */
-    private void writeMissing(List<Dated> lines, List<Outcome> outcomes) {
-        BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(reads);
-        List<Integer> places = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
-            Dated line = lines.get(i);
-            boolean confirmsBase =
-                    outcomes.get(i) == Outcome.THERE && line.key().isBase();
-            if (outcomes.get(i) == Outcome.MISSING || (confirmsBase && !forgotten.test(line.key(), line.date()))) {
-                places.add(i);
-            }
-        }
-        List<TapResult> results = write(places.stream().map(lines::get).toList());
-        for (int i = 0; i < places.size(); i++) {
-            TapResult result = results.get(i);
-            int place = places.get(i);
-            outcomes.set(
-                    place,
-                    result.kind() == TapResult.Kind.CHANGED
-                            ? Outcome.ADDED
-                            : compare(lines.get(place), result.register()));
-        }
-    }
-
-    private List<TapResult> write(List<Dated> lines) {
+    private void write(Importer importer) {
         try {
-            return DatedTaps.write(taps, lines);
+            importer.write(taps);
         } catch (DatedTaps.NotWrittenException e) {
             throw notWritten(e.getMessage());
         } catch (InterruptedException e) {
@@ -221,16 +128,35 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         Place from = cursor == null ? new Place(0, Optional.empty()) : Place.parse(cursor, shards);
         requireData();
         pool.runBulk(responder, () -> {
-            List<KeyedRegister> rows = reads.registersOf(from.shard(), from.after(), DumpLine.LINES_MAX);
-            List<DumpLine> lines = new ArrayList<>(rows.size());
-            rows.forEach(row -> DumpLine.of(row.key(), row.stored().register()).ifPresent(lines::add));
-            Place next = rows.size() < DumpLine.LINES_MAX
-                    ? new Place(from.shard() + 1, Optional.empty())
-                    : new Place(
-                            from.shard(), Optional.of(rows.get(rows.size() - 1).key()));
+            List<DumpLine> lines = new ArrayList<>();
+            Place next = from;
+            long bodyBytes = 0;
+            for (int read = 0;
+                    read < DumpLine.LINES_MAX && bodyBytes < PAGE_BODY_BYTES && next.shard() == from.shard();
+                    read += READ_REGISTERS) {
+                List<KeyedRegister> rows = reads.registersOf(from.shard(), next.after(), READ_REGISTERS);
+                for (KeyedRegister row : rows) {
+                    Register register = row.stored().register();
+                    DumpLine.of(new DumpLine.Held(row.key(), register), this::placeOf)
+                            .ifPresent(lines::add);
+                    bodyBytes += register.body().size();
+                }
+                next = rows.size() < READ_REGISTERS
+                        ? new Place(from.shard() + 1, Optional.empty())
+                        : new Place(
+                                from.shard(),
+                                Optional.of(rows.get(rows.size() - 1).key()));
+            }
             Response page = Response.of(HttpResponseStatus.OK, LINES, DumpLine.encode(lines));
             responder.respond(next.shard() < shards ? page.with("Likewise-Next-Cursor", next.cursor()) : page);
         });
+    }
+
+    private Optional<Subject> placeOf(String comment) {
+        return Stream.of(Relation.COMMENT, Relation.REPLY)
+                .flatMap(relation -> reads.rowsOf(comment, relation, Optional.empty(), 1).stream())
+                .findFirst()
+                .map(row -> row.key().subject());
     }
 
     /** Where a page begins. It is valid at every node of the cluster, also after a restart. */

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment.Status;
-import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -16,8 +15,6 @@ import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,14 +51,6 @@ final class Admission {
     /** The key of an author's hidden words. Its body has one word or phrase a line. */
     static RegisterKey wordsKey(String author) {
         return new RegisterKey(new Subject(Relation.HIDDEN_WORDS, author), Relation.FLAG);
-    }
-
-    static Body wordsBody(List<String> words) {
-        return Body.of(Body.UNRANKED, Ids.utf8(String.join("\n", words)));
-    }
-
-    static List<String> wordsIn(Body body) {
-        return new String(body.bytes(), StandardCharsets.UTF_8).lines().toList();
     }
 
     /**
@@ -124,7 +113,7 @@ final class Admission {
     private HiddenWords hiddenWords(Optional<String> author) {
         return author.map(user -> reader.register(wordsKey(user)))
                 .filter(Register::present)
-                .map(register -> words.get(register.body(), body -> new HiddenWords(wordsIn(body))))
+                .map(register -> words.get(register.body(), body -> new HiddenWords(HiddenWords.in(body))))
                 .orElse(HiddenWords.NONE);
     }
 

@@ -1,6 +1,5 @@
 package dev.likewise.node.http.comments;
 
-import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.RegisterKey;
@@ -13,7 +12,6 @@ import dev.likewise.node.http.likes.PostPolicy;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
@@ -25,12 +23,9 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** What the author of posts decides: a post's settings and pins, blocked and restricted users, and hidden words. */
 final class AuthorRoutes {
-    private static final String WORDS = "words";
-    private static final int WORDS_MAX = 200;
     private static final int USERS_A_PAGE = 50;
 
     private final Services services;
@@ -148,28 +143,17 @@ final class AuthorRoutes {
     void words(Request request, Responder responder) {
         RegisterKey key = Admission.wordsKey(services.credentials().requireAccount(request));
         services.respondFromDisk(
-                responder,
-                () -> wordsAnswer(Admission.wordsIn(reader.register(key).body())));
+                responder, () -> wordsAnswer(HiddenWords.in(reader.register(key).body())));
     }
 
     /** {@code PUT /v1/me/hidden-words}. */
     void changeWords(Request request, Responder responder) {
         RegisterKey key = Admission.wordsKey(services.credentials().requireAccount(request));
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of(WORDS));
-        body.require(WORDS);
-        // A word has the limits of an id: 128 bytes, and no line break.
-        List<String> words = body.ids(WORDS, WORDS_MAX);
-        if (!words.stream().allMatch(HiddenWords::isWord)) {
-            throw ProblemException.field(
-                    WORDS,
-                    "words: one has only spaces or punctuation (expected: a letter, a digit or an emoji in each)");
-        }
-        CommentsApi.plainText(WORDS, String.join("", words), Comment.TEXT_BYTES_MAX);
+        List<String> words = HiddenWords.inRequest(request.body());
         write(
                 request,
                 responder,
-                words.isEmpty() ? Write.set(key, false) : Write.put(key, Admission.wordsBody(words)),
+                words.isEmpty() ? Write.set(key, false) : Write.put(key, HiddenWords.toBody(words)),
                 wordsAnswer(words));
     }
 

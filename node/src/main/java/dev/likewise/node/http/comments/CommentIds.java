@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
  * a post in the order of time. Source: RFC 9562, sections 5.7 and 6.2 (method 3).
  */
 public final class CommentIds {
+    /** How far the time in an id may be ahead, because a client's clock is. */
+    public static final long AHEAD_MAX_MILLIS = 60_000;
+
     /** The length of an id in binary. */
     static final int BYTES = 16;
 

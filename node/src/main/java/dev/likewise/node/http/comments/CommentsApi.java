@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 
 /** The routing table of comments on both ports, and the parts of requests and answers that its routes share. */
 public final class CommentsApi implements AutoCloseable {
+    /** The longest reason of a report, in bytes of UTF-8. */
+    public static final int REASON_BYTES_MAX = 200;
+
     private static final String COMMENTS = "/v1/posts/{post}/comments";
     private static final String COMMENT = COMMENTS + "/{id}";
     private static final int USUAL_BYTES = 512;
@@ -125,7 +128,7 @@ public final class CommentsApi implements AutoCloseable {
      * @throws ProblemException 400 if it is too long, is no valid Unicode, or has a control character other than a line
      *     break or a tab
      */
-    static String plainText(String field, String text, int bytesMax) {
+    public static String plainText(String field, String text, int bytesMax) {
         int bytes = Ids.utf8(text).length;
         if (bytes > bytesMax) {
             throw ProblemException.field(

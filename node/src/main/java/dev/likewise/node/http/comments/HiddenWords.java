@@ -1,6 +1,12 @@
 package dev.likewise.node.http.comments;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.ProblemException;
 import java.lang.Character.UnicodeScript;
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +24,10 @@ import java.util.regex.Pattern;
  *
  * <p>ICU's spoof checker knows more look-alike letters. It would add 14 MB, and knows nothing of the other disguises.
  */
-final class HiddenWords {
+public final class HiddenWords {
+    private static final String WORDS = "words";
+    private static final int WORDS_MAX = 200;
+
     /** Hides nothing. */
     static final HiddenWords NONE = new HiddenWords(List.of());
 
@@ -67,6 +76,32 @@ final class HiddenWords {
                 node.ends.add(tokens.get(tokens.size() - 1));
             }
         }
+    }
+
+    /** @throws ProblemException 400 unless the JSON has a list of words that can be hidden */
+    public static List<String> inRequest(byte[] json) {
+        JsonFields body = JsonFields.read(json);
+        body.requireOnly(Set.of(WORDS));
+        body.require(WORDS);
+        // A word has the limits of an id: 128 bytes, and no line break.
+        List<String> words = body.ids(WORDS, WORDS_MAX);
+        if (!words.stream().allMatch(HiddenWords::isWord)) {
+            throw ProblemException.field(
+                    WORDS,
+                    "words: one has only spaces or punctuation (expected: a letter, a digit or an emoji in each)");
+        }
+        CommentsApi.plainText(WORDS, String.join("", words), Comment.TEXT_BYTES_MAX);
+        return words;
+    }
+
+    /** An author's words as the body of their register. */
+    public static Body toBody(List<String> words) {
+        return Body.of(Body.UNRANKED, Ids.utf8(String.join("\n", words)));
+    }
+
+    /** The reverse of {@link #toBody}. */
+    public static List<String> in(Body body) {
+        return new String(body.bytes(), StandardCharsets.UTF_8).lines().toList();
     }
 
     /** Whether a word has anything that a text could match. */

@@ -42,7 +42,6 @@ final class ModerationRoutes {
     static final String SCOPE = "moderate";
 
     private static final int QUEUE_PAGE = 20;
-    private static final int REASON_BYTES_MAX = 200;
 
     /** The queue shows the different reasons among this many reports of a comment. */
     private static final int REASONS_READ = 10;
@@ -218,7 +217,9 @@ final class ModerationRoutes {
         }
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of("reason"));
-        return body.has("reason") ? CommentsApi.plainText("reason", body.text("reason"), REASON_BYTES_MAX) : "";
+        return body.has("reason")
+                ? CommentsApi.plainText("reason", body.text("reason"), CommentsApi.REASON_BYTES_MAX)
+                : "";
     }
 
     /** {@code GET /v1/moderation/queue}. */

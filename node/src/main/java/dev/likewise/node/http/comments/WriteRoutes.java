@@ -47,9 +47,6 @@ import java.util.function.Predicate;
  * find.
  */
 final class WriteRoutes {
-    /** How far a client's clock may be ahead. */
-    static final long ID_AHEAD_MAX_MILLIS = TimeUnit.MINUTES.toMillis(1);
-
     private static final String TEXT = "text";
     private static final String PARENT = "parent";
     private static final String FOLLOWER = "follower";
@@ -164,8 +161,8 @@ final class WriteRoutes {
             return;
         }
         long age = services.clock().millis() - CommentIds.millis(id);
-        if (age < -ID_AHEAD_MAX_MILLIS
-                || age > Math.max(ID_AHEAD_MAX_MILLIS, services.view().tapAgeLimitMillis())) {
+        if (age < -CommentIds.AHEAD_MAX_MILLIS
+                || age > Math.max(CommentIds.AHEAD_MAX_MILLIS, services.view().tapAgeLimitMillis())) {
             throw idOutOfTime();
         }
         add(addition, id, receipt, responder);

@@ -1,4 +1,4 @@
-package dev.likewise.node.api;
+package dev.likewise.node.http.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -12,40 +12,49 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.replication.replica.Input.Dated;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * One line of an import or an export: a like, a base count, a share, a save or a setting (ADR 0027). The admin
- * port and the command line share it. A text that the line does not have is empty.
+ * One line of an import or an export: a like, a base count, or another register, which its setting names (ADR 0027).
+ * The admin port and the command line share it. A text that the line does not have is empty.
  *
- * @param post empty only for {@link #HIDE_COUNTS}
- * @param user empty for a base count and for {@link #HIDE_COUNT}
+ * @param user empty for a base count
  * @param dateMicros since 1970
  * @param baseCount 0 to {@link Register#WEIGHT_MAX}, or {@link #NO_BASE}
- * @param setting {@link #AUTHOR}, {@link #HIDE_COUNT}, {@link #HIDE_COUNTS}, {@link #SHARE}, {@link #SAVE},
- *     or empty
- * @param reactionKind the place of a like's reaction in the setting {@code reactions}, from 0; 0 in other lines
+ * @param setting the label of a {@link DumpSetting}; it says which other texts the line has
+ * @param reactionKind the place of a reaction in the setting {@code reactions}, from 0; 0 in other lines
+ * @param settingKey the id of a comment, a second user, or a hash
+ * @param settingValue a JSON object, see {@link DumpValues}
  */
-public record DumpLine(String post, String user, long dateMicros, long baseCount, String setting, int reactionKind) {
+public record DumpLine(
+        String post,
+        String user,
+        long dateMicros,
+        long baseCount,
+        String setting,
+        int reactionKind,
+        String settingKey,
+        String settingValue) {
     /** The most lines of one request or answer. */
     public static final int LINES_MAX = 10_000;
 
     /** The {@link #baseCount} of a line that is no base count. */
     public static final long NO_BASE = -1;
 
-    private static final String AUTHOR = "author";
-    private static final String HIDE_COUNT = "hide_count";
-    private static final String HIDE_COUNTS = "hide_counts";
-    private static final String SHARE = "share";
-    private static final String SAVE = "save";
+    /** The longest {@link #settingValue}. The longest body fits, also if JSON escapes each of its bytes. */
+    private static final int VALUE_CHARS_MAX = 6 * Body.BYTES_MAX;
+
     private static final JsonFactory JSON = new JsonFactory();
 
     /** What a node says about a line. */
@@ -75,18 +84,32 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         }
     }
 
-    /** A line without a reaction. */
+    /**
+     * What a register holds, without its credits.
+     *
+     * @param changed the time of its stamp
+     */
+    public record Held(
+            RegisterKey key, int weight, int kind, Body body, HybridTimestamp since, HybridTimestamp changed) {
+        Held(RegisterKey key, Register register) {
+            this(
+                    key,
+                    register.weight(),
+                    register.kind(),
+                    register.body(),
+                    register.since(),
+                    register.stamp().time());
+        }
+    }
+
+    /** A line without a reaction, a key or a value. */
     public DumpLine(String post, String user, long dateMicros, long baseCount, String setting) {
-        this(post, user, dateMicros, baseCount, setting, 0);
+        this(post, user, dateMicros, baseCount, setting, 0, "", "");
     }
 
     /** @throws IllegalArgumentException with a message for the user */
     public DumpLine {
-        if (!setting.isEmpty()
-                && !List.of(AUTHOR, HIDE_COUNT, HIDE_COUNTS, SHARE, SAVE).contains(setting)) {
-            throw new IllegalArgumentException(
-                    "setting: unknown (expected: author, hide_count, hide_counts, share or save)");
-        }
+        DumpSetting named = setting.isEmpty() ? null : DumpSetting.named(setting);
         if (baseCount < NO_BASE || baseCount > Register.WEIGHT_MAX) {
             throw new IllegalArgumentException(
                     "base_count: " + baseCount + " (expected: 0 to " + Register.WEIGHT_MAX + ")");
@@ -98,23 +121,37 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
             throw new IllegalArgumentException(
                     "reaction_kind: out of range (expected: 0 to " + (Register.KINDS - 1) + ")");
         }
-        if (reactionKind != 0 && (baseCount != NO_BASE || !setting.isEmpty())) {
-            throw new IllegalArgumentException("reaction_kind: only a like has one");
+        if (reactionKind != 0 && (baseCount != NO_BASE || (named != null && !named.hasReactionKind()))) {
+            throw new IllegalArgumentException("reaction_kind: only a like or a reaction has one");
         }
-        checkId("post", post, !setting.equals(HIDE_COUNTS));
-        checkId("user", user, baseCount == NO_BASE && !setting.equals(HIDE_COUNT));
+        if (!settingValue.isEmpty()
+                && (settingValue.length() > VALUE_CHARS_MAX
+                        || !StandardCharsets.UTF_8.newEncoder().canEncode(settingValue))) {
+            throw new IllegalArgumentException("setting_value: too long, or not valid Unicode (expected: up to "
+                    + VALUE_CHARS_MAX + " characters)");
+        }
+        if (named == null) {
+            checkId("post", post, true);
+            checkId("user", user, baseCount == NO_BASE);
+            require(
+                    settingKey.isEmpty() && settingValue.isEmpty(),
+                    "setting: missing, but the line has its key or value");
+        } else {
+            try {
+                named.check(post, user, settingKey, settingValue);
+            } catch (ProblemException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
         if (user.equals(Relation.UNKNOWN_LIKERS)) {
             throw new IllegalArgumentException("user: U+10FFFF is reserved (for unknown likers, give a base_count)");
-        }
-        if (setting.equals(AUTHOR) && user.startsWith(Relation.VISITOR_PREFIX)) {
-            throw new IllegalArgumentException("user: a visitor cannot be an author, because everybody sees authors");
         }
         if (dateMicros < 0 || dateMicros > HybridTimestamp.MAX_MICROS) {
             throw new IllegalArgumentException("date: missing or out of range (expected: 1970 or later, until now)");
         }
     }
 
-    private static void checkId(String name, String id, boolean wanted) {
+    static void checkId(String name, String id, boolean wanted) {
         if (wanted == id.isEmpty()) {
             throw new IllegalArgumentException(
                     name + (wanted ? ": missing" : ": must be empty with this base count or setting"));
@@ -124,33 +161,42 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         }
     }
 
-    /** The line that exports a register; empty for an absent register, and for those that stay in their cluster. */
-    public static Optional<DumpLine> of(RegisterKey key, Register register) {
-        // Comments stay, so their likes would belong to nothing.
-        if (!register.present() || key.subject().isLikesOfComment()) {
+    /**
+     * The line that exports a register. It is empty for an absent register, for a row that points to no comment, and for
+     * the registers that only their own cluster needs.
+     *
+     * @param places finds, by the id of a comment or a reply, the subject that has it as a member
+     */
+    public static Optional<DumpLine> of(Held held, Function<String, Optional<Subject>> places) {
+        RegisterKey key = held.key();
+        if (held.weight() == 0) {
             return Optional.empty();
         }
-        String id = key.subject().id();
-        // Likes, shares and saves show since when they exist. For the other lines, the last change decides who wins.
-        long changed = register.stamp().time().micros();
-        return Optional.ofNullable(
-                switch (key.subject().relation()) {
-                    case Relation.LIKE ->
-                        key.isBase()
-                                ? new DumpLine(id, "", changed, register.weight(), "")
-                                : new DumpLine(
-                                        id, key.member(), register.since().micros(), NO_BASE, "", register.kind());
-                    case Relation.SHARE ->
-                        new DumpLine(id, key.member(), register.since().micros(), NO_BASE, SHARE);
-                    case Relation.SAVE ->
-                        new DumpLine(id, key.member(), register.since().micros(), NO_BASE, SAVE);
-                    case Relation.AUTHOR ->
-                        key.isBase() ? null : new DumpLine(id, key.member(), changed, NO_BASE, AUTHOR);
-                    case Relation.HIDES_COUNT -> new DumpLine(id, "", changed, NO_BASE, HIDE_COUNT);
-                    case Relation.HIDES_COUNTS ->
-                        id.equals(Relation.UNKNOWN_LIKERS) ? null : new DumpLine("", id, changed, NO_BASE, HIDE_COUNTS);
-                    default -> null;
-                });
+        Optional<DumpLine> line = key.isBase()
+                ? Optional.empty()
+                : DumpSetting.of(key.subject()).flatMap(setting -> setting.line(held, places));
+        if (line.isPresent() || key.subject().relation() != Relation.LIKE) {
+            return line;
+        }
+        String post = key.subject().id();
+        return Optional.of(
+                key.isBase()
+                        ? new DumpLine(post, "", held.changed().micros(), held.weight(), "")
+                        : new DumpLine(post, key.member(), held.since().micros(), NO_BASE, "", held.kind(), "", ""));
+    }
+
+    /** Whether this line is a comment or a reply. */
+    public boolean isComment() {
+        return setting.equals(DumpSetting.COMMENT.label());
+    }
+
+    boolean isAboutComment() {
+        return !setting.isEmpty() && DumpSetting.named(setting).isAboutComment();
+    }
+
+    /** {@link #encode} needs at most this many bytes for this line. */
+    public int bytesMax() {
+        return 1_000 + 6 * (settingKey.length() + settingValue.length());
     }
 
     public boolean isBase() {
@@ -163,14 +209,10 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
 
     /** The tap that imports this line. */
     public Dated tap() {
-        RegisterKey key = switch (setting) {
-            case AUTHOR -> new RegisterKey(new Subject(Relation.AUTHOR, post), user);
-            case SHARE -> new RegisterKey(new Subject(Relation.SHARE, post), user);
-            case SAVE -> new RegisterKey(new Subject(Relation.SAVE, post), user);
-            case HIDE_COUNT -> RegisterKey.hideCount(post);
-            case HIDE_COUNTS -> RegisterKey.hideAllCounts(user);
-            default -> isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
-        };
+        if (!setting.isEmpty()) {
+            return DumpSetting.named(setting).tap(this);
+        }
+        RegisterKey key = isBase() ? RegisterKey.base(post) : RegisterKey.like(post, user);
         return new Dated(
                 key, isBase() ? (int) baseCount : 1, HybridTimestamp.ofMicros(dateMicros), reactionKind, Body.NONE);
     }
@@ -191,6 +233,8 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
                 if (line.reactionKind != 0) {
                     json.writeNumberField("reaction_kind", line.reactionKind);
                 }
+                writeIfGiven(json, "setting_key", line.settingKey);
+                writeIfGiven(json, "setting_value", line.settingValue);
                 json.writeEndObject();
                 json.writeRaw('\n');
             }
@@ -231,6 +275,8 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
         String post = "";
         String user = "";
         String setting = "";
+        String key = "";
+        String value = "";
         long date = -1;
         long base = NO_BASE;
         long kind = 0;
@@ -239,15 +285,17 @@ public record DumpLine(String post, String user, long dateMicros, long baseCount
                 case "post" -> post = text(json, name);
                 case "user" -> user = text(json, name);
                 case "setting" -> setting = text(json, name);
+                case "setting_key" -> key = text(json, name);
+                case "setting_value" -> value = text(json, name);
                 case "reaction_kind" -> kind = number(json, name);
                 case "date_us" -> date = number(json, name);
                 case "base_count" -> base = number(json, name);
                 default ->
                     throw new IllegalArgumentException(
-                            "an unknown member (expected: post, user, date_us, base_count, setting, reaction_kind)");
+                            "an unknown member (expected: post, user, date_us, base_count, setting, reaction_kind, setting_key, setting_value)");
             }
         }
-        return new DumpLine(post, user, date, base, setting, (int) Math.min(kind, Register.KINDS));
+        return new DumpLine(post, user, date, base, setting, (int) Math.min(kind, Register.KINDS), key, value);
     }
 
     private static String text(JsonParser json, String name) throws IOException {

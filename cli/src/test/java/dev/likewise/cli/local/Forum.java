@@ -1,0 +1,166 @@
+package dev.likewise.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.Node;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.json.JsonText;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A real node whose users do all that an export must carry. It also tells what these users then see. */
+public final class Forum implements AutoCloseable {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final Node node;
+
+    public Forum(NodeConfig config) {
+        node = Node.start(config);
+        NodeCommand.awaitReady(node, Time.SYSTEM);
+    }
+
+    /** A node that founds a cluster, or joins these peers. */
+    public static NodeConfig config(String cluster, String region, Path data, Forum... peers) {
+        NodeConfig config = NodeConfig.of(cluster, region, region + "-1", data)
+                .with("found", Boolean.toString(peers.length == 0))
+                .with("http", "127.0.0.1:0")
+                .with("admin", "127.0.0.1:0")
+                .with("gossip", "127.0.0.1:0")
+                .with("shards", "2")
+                .with("reactions", "like,love,wow")
+                .with("drain-notice", "0ms")
+                .with("stop-ship-timeout", "1s");
+        String[] addresses = Stream.of(peers)
+                .map(peer -> NodeCommand.text(peer.node.gossipAddress()))
+                .toArray(String[]::new);
+        return peers.length == 0 ? config : config.with("peer", addresses);
+    }
+
+    public Node node() {
+        return node;
+    }
+
+    public String url() {
+        return NodeCommand.url(node.httpAddress());
+    }
+
+    public String admin() {
+        return NodeCommand.url(node.adminAddress());
+    }
+
+    /** Runs a command against this node. */
+    public CommandRun run(String command, String... more) {
+        return CommandRun.withNodes(
+                Stream.concat(Stream.of(command, "--admin", admin(), "--url", url()), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    /** Runs a command that must succeed. */
+    public CommandRun ok(String command, String... more) {
+        CommandRun run = run(command, more);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    /** Sends a request like {@code "PUT /v1/me/likes/p"}, which must succeed. */
+    public String call(String user, String request, String json) {
+        String[] parts = request.split(" ");
+        HttpResponse<String> answer = HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create(url() + parts[1]))
+                                .header("X-User-Id", user)
+                                .header("Content-Type", "application/json")
+                                .method(parts[0], BodyPublishers.ofString(json))
+                                .build(),
+                        BodyHandlers.ofString())
+                .join();
+        assertThat(answer.statusCode()).as(request + ": " + answer.body()).isBetween(200, 299);
+        return answer.body();
+    }
+
+    public String call(String user, String request) {
+        return call(user, request, "");
+    }
+
+    /** Adds a comment, or a reply if there is a parent, and returns its id. */
+    public String comment(String user, String post, String text, String parent) {
+        Map<String, String> json = parent.isEmpty() ? Map.of("text", text) : Map.of("text", text, "parent", parent);
+        return read(call(user, "POST /v1/posts/" + post + "/comments", JsonText.of(json)))
+                .text("id");
+    }
+
+    private static JsonObject read(String json) {
+        return JsonObject.read(Ids.utf8(json));
+    }
+
+    /** Olga writes the post {@code talk}, and its readers use each feature of comments once. */
+    public void discuss() {
+        String comments = "/v1/posts/talk/comments/";
+        call("olga", "PUT /v1/posts/talk/settings", "{\"author\":\"olga\",\"hide_count\":false}");
+        call("olga", "PUT /v1/posts/talk/comment-settings", "{\"several_reactions\":true}");
+        call("olga", "PUT /v1/me/hidden-words", "{\"words\":[\"spam\",\"böse\"]}");
+        call("olga", "PUT /v1/me/blocked/troll");
+        call("olga", "PUT /v1/me/restricted/rex");
+        call("ann", "PUT /v1/posts/talk/reactions/love");
+        call("ann", "PUT /v1/posts/talk/reactions/wow");
+        call("bob", "PUT /v1/me/saves/talk");
+        String first = comment("ann", "talk", "Ann says \"yes\",\r\n\tand \\ 😀", "");
+        String reply = comment("bob", "talk", "Bob answers", first);
+        comment("cy", "talk", "Cy answers the answer", reply);
+        String gone = comment("bob", "talk", "Bob regrets", "");
+        comment("cy", "talk", "Cy answers too late", gone);
+        String judged = comment("cy", "talk", "Cy is rude", "");
+        comment("dan", "talk", "Dan sends spam", "");
+        comment("rex", "talk", "Rex waits", "");
+        call("ann", "PATCH " + comments + first, JsonText.of(Map.of("text", "Ann says \"no\",\r\n\tand \\ 😀")));
+        call("bob", "DELETE " + comments + gone);
+        call("cy", "PUT " + comments + first + "/like");
+        call("ann", "PUT " + comments + reply + "/like");
+        call("olga", "PUT " + comments + first + "/pin");
+        call("dan", "POST " + comments + reply + "/reports", "{\"reason\":\"Dan objects\"}");
+        call("mod", "PUT " + comments + judged + "/status", "{\"status\":\"filtered\"}");
+    }
+
+    /** The answers that the users of {@link #discuss} get. */
+    public List<String> discussion() {
+        List<String> answers = new ArrayList<>();
+        for (String user : List.of("olga", "ann", "cy", "dan", "rex")) {
+            String page = call(user, "GET /v1/posts/talk/comments?sort=old");
+            answers.add(page);
+            for (JsonObject comment : read(page).list("comments")) {
+                answers.add(call(user, "GET /v1/posts/talk/comments/" + comment.text("id") + "/replies"));
+            }
+            answers.add(call(user, "GET /v1/posts/talk/likes?with=reactions,comments"));
+        }
+        Stream.of(
+                        "me/hidden-words",
+                        "me/blocked",
+                        "me/restricted",
+                        "posts/talk/comment-settings",
+                        "posts/talk/settings")
+                .forEach(path -> answers.add(call("olga", "GET /v1/" + path)));
+        answers.add(call("mod", "GET /v1/moderation/queue"));
+        return answers.stream()
+                .map(answer -> answer.replaceAll("\"(as_of|region)\":\"[^\"]*\"", ""))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}

@@ -614,14 +614,14 @@ public record Settings(
                     name = "events-retention-bytes",
                     value = "1GiB",
                     range = "0 to 1024GiB",
-                    help = "How much of this node's own log is kept for consumers of events, all shards together.")
+                    help = "How much of each node's log is kept for consumers of events, all shards together.")
             long eventsRetentionBytes,
 
             @Setting(
                     name = "events-retention",
                     value = "7d",
                     range = "0ms to 365d",
-                    help = "How long an own record is kept for consumers of events, unless events-retention-bytes"
+                    help = "How long a record is kept for consumers of events, unless events-retention-bytes"
                             + " ends this sooner.")
             long eventsRetentionMillis,
 

@@ -12,8 +12,8 @@ import java.util.List;
  * Erases the beginning of each origin's log: records that all active members have, and records beyond the limits of
  * size and age.
  *
- * <p>Invariant: an own record that no other active member has is never erased. Own records also stay for consumers of
- * events.
+ * <p>Invariant: an own record that no other active member has is never erased. The records of all origins also stay
+ * for consumers of events, so that each node can serve the changes of the whole cluster.
  */
 final class Trimming {
     private final ReplicaId self;
@@ -64,15 +64,23 @@ final class Trimming {
                 everyoneHas = Math.min(everyoneHas, peers.acked(member).seq(log.origin));
             }
         }
-        return Math.max(everyoneHas, log.beyond(settings.logBytes(), settings.logMillis()));
+        return last(log, everyoneHas, log.end);
     }
 
     /** Counts only members that were seen to have this log, with the same chain; another branch does not count. */
     private long ownLast(Log log) {
-        long events = log.beyond(settings.eventBytes(), settings.eventMillis());
-        long limits = Math.min(events, log.beyond(settings.logBytes(), settings.logMillis()));
-        long someoneHas = rules.mayTrimOwn(rollbacks.someoneHas(), log.end);
-        return Math.max(Math.min(rollbacks.everyoneHas(), events), Math.min(someoneHas, limits));
+        return last(log, rollbacks.everyoneHas(), rules.mayTrimOwn(rollbacks.someoneHas(), log.end));
+    }
+
+    /**
+     * The last record that neither consumers of events nor members need.
+     *
+     * @param atLimits the last record that may go although a member lacks it
+     */
+    private long last(Log log, long everyoneHas, long atLimits) {
+        long needless =
+                Math.max(everyoneHas, Math.min(atLimits, log.beyond(settings.logBytes(), settings.logMillis())));
+        return Math.min(needless, log.beyond(settings.eventBytes(), settings.eventMillis()));
     }
 
     /** One origin's log during one trim. */

@@ -74,16 +74,17 @@ class TrimmingTest {
     }
 
     @Test
-    void ownRecordsThatAllHaveStayForConsumersOfEvents() {
+    void recordsThatAllHaveStayEverywhereForConsumersOfEvents() {
         forgetful = new ForgetfulCluster(
                 new RetentionSettings(0, 0, 1 << 20, HOUR_MILLIS, 1), SnapshotSettings.STANDARD, 0);
         three();
         forgetful.like(A, "p", "x");
         forgetful.settle();
         assertThat(firstSeq(A, A)).isEqualTo(1);
-        assertThat(firstSeq(B, A)).isZero();
+        assertThat(firstSeq(B, A)).isEqualTo(1);
         forgetful.cluster.pass(HOUR_MILLIS);
         assertThat(firstSeq(A, A)).isZero();
+        assertThat(firstSeq(B, A)).isZero();
     }
 
     @Test

@@ -1,17 +1,19 @@
 package dev.likewise.node.api;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
- * This replica's own log as events; only durable records. Safe for all threads. All methods but {@link #end} may read
+ * The logs of this node as events; only durable records. Safe for all threads. All methods but {@link #end} may read
  * the disk, and throw {@link dev.likewise.replication.store.StoreException} if they cannot.
  */
 public interface EventLog {
-    /** The position after the last durable event. Never blocks. */
+    /** The position after the last durable event of the own log. Never blocks. */
     FeedPosition end();
 
     /** The position before the oldest event that is kept. */
@@ -27,4 +29,10 @@ public interface EventLog {
 
     /** Retired replicas whose columns this node derives in all shards. Counts include what is left of their taps. */
     Set<ReplicaId> retired();
+
+    /**
+     * Reads the logs of all origins, or the registers. Returns when all that the function may have seen is durable, so a
+     * power failure cannot take it back.
+     */
+    <T> T readCluster(Function<ClusterReader, T> reading);
 }

@@ -24,7 +24,7 @@ public record HostPort(String host, int port) {
      * @param portMin the smallest port allowed
      * @throws IllegalArgumentException if the text has another form
      */
-    static HostPort parse(String text, int portMin) {
+    public static HostPort parse(String text, int portMin) {
         Matcher form = FORM.matcher(text);
         if (form.matches()) {
             int port = Integer.parseInt(form.group(3));

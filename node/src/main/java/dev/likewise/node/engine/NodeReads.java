@@ -7,15 +7,18 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
@@ -26,12 +29,14 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +50,9 @@ import java.util.stream.Stream;
 final class NodeReads implements Reads, EventLog, Receipts {
     /** How many more subjects each miss loads. A million posts are in memory after 8,000 misses. */
     private static final int READ_AHEAD_SUBJECTS = 128;
+
+    private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
+    private static final Duration SYNC_POLL = Duration.ofMillis(1);
 
     private final ReplicaId self;
     private final ShardPlacement placement;
@@ -213,8 +221,31 @@ final class NodeReads implements Reads, EventLog, Receipts {
     }
 
     private FeedReader reader(EngineStore store, Set<Topic> topics) {
-        return new FeedReader(
-                self, IntStream.range(0, store.shards()).mapToObj(store::shard).toList(), topics);
+        return new FeedReader(self, shards(store), topics);
+    }
+
+    private static List<ShardReader> shards(EngineStore store) {
+        return IntStream.range(0, store.shards()).mapToObj(store::shard).toList();
+    }
+
+    @Override
+    public <T> T readCluster(Function<ClusterReader, T> reading) {
+        Generation now = recovery.current();
+        Set<ReplicaId> retired = retired();
+        List<ShardView> durable = views.all();
+        T result = now.read(store -> reading.apply(new ClusterReader(shards(store), durable, retired)));
+        List<VersionVector> seen = now.read(store ->
+                shards(store).stream().map(shard -> shard.state().applied()).toList());
+        long deadline = System.nanoTime() + SYNC_WAIT.toNanos();
+        while (!views.all().stream().allMatch(view -> view.applied().covers(seen.get(view.shard())))) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                throw new StoreException("the disk has not synced for " + SYNC_WAIT.toSeconds() + " s", null);
+            }
+            LockSupport.parkNanos(SYNC_POLL.toNanos());
+        }
+        // After a failure, the views are those of a store that may have lost what was read.
+        now.requireWorking();
+        return result;
     }
 
     @Override

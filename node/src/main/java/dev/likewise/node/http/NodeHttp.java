@@ -7,6 +7,7 @@ import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
 import dev.likewise.node.http.comments.CommentsApi;
+import dev.likewise.node.http.events.ClusterRoutes;
 import dev.likewise.node.http.events.EventHub;
 import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.Filter;
@@ -258,6 +259,7 @@ public final class NodeHttp implements AutoCloseable {
         List<RouteSpec> routes = new ArrayList<>(ofLikes);
         routes.addAll(live.routes());
         routes.add(EventsRoute.spec(events, log, likes));
+        routes.addAll(ClusterRoutes.specs(log, likes));
         routes.add(StaticResource.OPEN_API);
         routes.add(StaticResource.LIVE_SCHEMA);
         routes.add(StaticResource.CLIENT_MODULE);

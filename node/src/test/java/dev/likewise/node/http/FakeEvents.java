@@ -6,12 +6,14 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.EventLog;
+import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The log of a {@link FakeNode}: a record a tap, durable at once. Safe for all threads. */
 final class FakeEvents implements EventLog {
@@ -115,6 +118,17 @@ final class FakeEvents implements EventLog {
         FeedPage page = reader(topics).page(after, end(), limit);
         shown.addAndGet(page.entries().size());
         return page;
+    }
+
+    @Override
+    public <T> T readCluster(Function<ClusterReader, T> reading) {
+        List<ShardView> views = new ArrayList<>();
+        for (ShardReader shard : shards()) {
+            ShardState state = shard.state();
+            views.add(new ShardView(
+                    views.size(), state.applied(), state.purged(), state.horizon(), state.clock(), Map.of(), 0));
+        }
+        return reading.apply(new ClusterReader(shards(), views, retired()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
@@ -46,7 +47,12 @@ public record FeedEvent(Place place, Type type, RegisterKey key, int kind, int d
      * @param row the index in the record, from 0: taps, corrections, changes of kinds, and last the changes of
      *     kind 0. Rows without an event count too.
      */
-    public record Place(int shard, long seq, int row) {}
+    public record Place(int shard, long seq, int row) {
+        /** The id of the event at this place of an origin's log. */
+        public String id(ReplicaId origin) {
+            return origin + ":" + shard + "." + seq + "." + row;
+        }
+    }
 
     /** What a consumer asks for. */
     public enum Topic {

@@ -92,6 +92,13 @@ public final class FeedPosition {
         return isBegunKept ? new FeedPosition(later, begunShard, begunRows) : new FeedPosition(later, NOWHERE, 0);
     }
 
+    /** The earlier of two positions in each shard, at the end of a record. */
+    FeedPosition orEarlier(FeedPosition other) {
+        long[] earlier = new long[seqs.length];
+        Arrays.setAll(earlier, shard -> Math.min(seqs[shard], other.seqs[shard]));
+        return new FeedPosition(earlier, NOWHERE, 0);
+    }
+
     /** This position, moved to the end of a record. */
     FeedPosition past(int shard, long seq) {
         long[] moved = seqs.clone();

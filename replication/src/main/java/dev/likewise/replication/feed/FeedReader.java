@@ -1,17 +1,11 @@
 package dev.likewise.replication.feed;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
-import dev.likewise.replication.store.StoredRecord;
-import dev.likewise.replication.wire.RecordReader;
-import dev.likewise.replication.wire.RecordReader.DecodedRecord;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -128,7 +122,7 @@ public final class FeedReader {
         /** Adds the events of a record. Returns false if the page has no room for all of them. */
         private boolean take(ShardLog log) {
             int seen = isBegun(log) ? after.rows(log.shard()) : 0;
-            List<FeedEvent> events = log.events(topics).stream()
+            List<FeedEvent> events = FeedEvent.allOf(log.shard(), log.stored(), log.record(), topics).stream()
                     .filter(event -> event.place().row() >= seen)
                     .toList();
             FeedPosition past = at.past(log.shard(), log.seq());
@@ -154,79 +148,6 @@ public final class FeedReader {
             } catch (TrimmedException e) {
                 return false;
             }
-        }
-    }
-
-    /** Iterates over the unseen, durable records of one shard's own log. */
-    private static final class ShardLog {
-        private final ReplicaId self;
-        private final ShardReader store;
-        private final int shard;
-        private final long end;
-        private final Deque<StoredRecord> held = new ArrayDeque<>();
-        private long readTo;
-        private int holdBytes = 1;
-        private StoredRecord at;
-        private DecodedRecord decoded;
-
-        /**
-         * @param after the number of the record before the first one wanted
-         * @param end the number of the last one, above {@code after}
-         */
-        ShardLog(ReplicaId self, ShardReader store, int shard, long after, long end) {
-            this.self = self;
-            this.store = store;
-            this.shard = shard;
-            this.readTo = after;
-            this.end = end;
-        }
-
-        /** Sets about how many bytes one read fetches. */
-        void holdAtMost(int bytes) {
-            holdBytes = Math.max(1, bytes);
-        }
-
-        /**
-         * Moves to the next record. Returns false at the end.
-         *
-         * @throws TrimmedException if that record is trimmed
-         */
-        boolean advance() {
-            if (held.isEmpty() && readTo < end) {
-                List<StoredRecord> read = store.records(self, readTo, holdBytes);
-                if (read.isEmpty()) {
-                    throw new TrimmedException(shard, readTo + 1);
-                }
-                held.addAll(read);
-                readTo = read.get(read.size() - 1).seq();
-            }
-            at = held.pollFirst();
-            if (at == null || at.seq() > end) {
-                return false;
-            }
-            decoded = RecordReader.read(at);
-            return true;
-        }
-
-        int shard() {
-            return shard;
-        }
-
-        long seq() {
-            return at.seq();
-        }
-
-        int bytes() {
-            return at.bytes().length;
-        }
-
-        /** The origin's clock when it made the record. It never falls from one record to the next. */
-        HybridTimestamp committedAt() {
-            return decoded.committedAt();
-        }
-
-        List<FeedEvent> events(Set<Topic> topics) {
-            return FeedEvent.allOf(shard, at, decoded, topics);
         }
     }
 

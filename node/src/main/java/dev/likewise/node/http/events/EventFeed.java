@@ -135,9 +135,7 @@ final class EventFeed {
     /** The event for a change of this replica's credit. */
     private EventLine line(String cursor, FeedEvent event, Optional<String> post, Optional<String> author) {
         String type = event.type().name().toLowerCase(Locale.ROOT);
-        FeedEvent.Place place = event.place();
-        String id = view.self() + ":" + place.shard() + "." + place.seq() + "." + place.row();
-        JsonBytes json = begin(cursor, id, type);
+        JsonBytes json = begin(cursor, event.place().id(view.self()), type);
         json.raw(POST);
         post.ifPresentOrElse(json::string, () -> json.plain("null"));
         if (event.type() == FeedEvent.Type.COMMENT_CHANGED) {

@@ -30,12 +30,12 @@ import java.util.stream.Collectors;
  * sees the events of hidden counts.
  */
 public final class EventsRoute implements Route {
-    private static final String SCOPE = "events:read";
+    static final String SCOPE = "events:read";
     private static final String LAST_EVENT_ID = "Last-Event-ID";
     private static final List<String> ON_REQUEST = List.of("comments", "reactions", "shares");
-    private static final String MORE = "Likewise-More";
+    static final String MORE = "Likewise-More";
     private static final String SIBLINGS = "Likewise-Siblings";
-    private static final HeaderBlock LINES = HeaderBlock.of(
+    static final HeaderBlock LINES = HeaderBlock.of(
             "Content-Type", "application/x-ndjson", "Cache-Control", "no-store", "Vary", "Accept, Authorization");
     private static final HeaderBlock EVENTS = HeaderBlock.of(
             "Content-Type", "text/event-stream",

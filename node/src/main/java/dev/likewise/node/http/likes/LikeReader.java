@@ -225,6 +225,11 @@ public final class LikeReader {
                 .map(PresentMember::member);
     }
 
+    /** A count from the store only, for a subject that must not push others out of memory. Blocks. */
+    public long storedCount(Subject subject) {
+        return reads.storedColumns(subject).count();
+    }
+
     /** All users whose author register of this post is present. */
     List<PresentMember> namedAuthors(String post) {
         return members(new Subject(Relation.AUTHOR, post), "", AUTHORS_MAX);

@@ -1,0 +1,313 @@
+package dev.likewise.node.http.events;
+
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Change;
+import dev.likewise.node.api.EventLog;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.replication.feed.ClusterPosition;
+import dev.likewise.replication.feed.ClusterReader;
+import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.feed.FeedEvent.Place;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * {@code GET /v1/changes} and {@code GET /v1/export}: the writes of the whole cluster, and the state from which a consumer
+ * begins (ADR 0035). The node keeps nothing between two requests, and each cursor is valid at every node.
+ */
+public final class ClusterRoutes {
+    private static final String AFTER = EventCursors.AFTER;
+    private static final String CHANGES = "changes";
+    private static final int LIMIT_MAX = 5_000;
+    private static final int RETRY_SECONDS = 1;
+
+    /** What a consumer reads. */
+    private enum Of {
+        LIKES(EventsRoute.SCOPE),
+        COUNTS(EventsRoute.SCOPE),
+        /** Has the texts of comments, and what users keep to themselves. */
+        EVERYTHING("archive:read");
+
+        private final String scope;
+
+        Of(String scope) {
+            this.scope = scope;
+        }
+
+        boolean has(Subject subject) {
+            return this == EVERYTHING || (subject.relation() == Relation.LIKE && !subject.isLikesOfComment());
+        }
+    }
+
+    private final EventLog log;
+    private final Services services;
+    private final Cursor cursors;
+    private final int shards;
+
+    private ClusterRoutes(EventLog log, Services services) {
+        this.log = log;
+        this.services = services;
+        this.cursors = new Cursor(services.view().cluster());
+        this.shards = services.view().placement().shards();
+    }
+
+    /** The lines of the routing table. */
+    public static List<RouteSpec> specs(EventLog log, Services services) {
+        ClusterRoutes routes = new ClusterRoutes(log, services);
+        return List.of(
+                RouteSpec.get("/v1/changes", Media.NDJSON, routes::changes),
+                RouteSpec.get("/v1/export", Media.NDJSON, routes::export));
+    }
+
+    private void changes(Request request, Responder responder) {
+        Of of = of(request);
+        int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
+        String text = request.query().text(AFTER);
+        // Empty stands for the end, which only the read knows.
+        Optional<ClusterPosition> after = switch (text == null ? "0" : text) {
+            case "0" -> Optional.of(ClusterPosition.START);
+            case "end" -> Optional.empty();
+            default ->
+                Optional.of(open(CHANGES, text, bytes -> ClusterPosition.readFrom(bytes, shards))
+                        .orElseThrow(() ->
+                                unknown("the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
+        };
+        services.credentials().requireScope(request, of.scope);
+        requireData();
+        services.respondFromDisk(
+                responder, () -> log.readCluster(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
+    }
+
+    private Response changes(ClusterReader reader, Of of, ClusterPosition after, int limit) {
+        NodeView view = services.view();
+        if (after.isOfLostData(view.self(), log.end(), view.members().asMap().keySet())) {
+            throw gone("a cursor of data that this node has lost; begin again with GET /v1/export");
+        }
+        ClusterReader.Page page;
+        try {
+            page = reader.page(after, limit);
+        } catch (GoneException e) {
+            throw gone(e.getMessage() + "; ask another node, or begin again with GET /v1/export");
+        }
+        if (of == Of.COUNTS) {
+            // The counts lack the records that this node lacks. So the consumer must meet these records again.
+            return lines(counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more());
+        }
+        Map<String, String> authors = new HashMap<>();
+        List<Change> changes = new ArrayList<>(page.writes().size());
+        for (ClusterReader.Write write : page.writes()) {
+            if (of.has(write.key().subject())) {
+                Place place = write.place();
+                String id = place.id(write.register().stamp().replica());
+                changes.add(change(id, place.shard(), write.key(), write.register(), authors));
+            }
+        }
+        return lines(Change.encode(changes), cursor(page.next()), page.more());
+    }
+
+    private void export(Request request, Responder responder) {
+        Of of = of(request);
+        int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
+        Optional<ExportPlace> after = Optional.ofNullable(request.query().text(AFTER))
+                .map(text -> open(exportOf(of), text, bytes -> ExportPlace.readFrom(bytes, shards))
+                        .orElseThrow(
+                                () -> unknown("the Likewise-Cursor of the page before, with the same of, or none")));
+        services.credentials().requireScope(request, of.scope);
+        requireData();
+        services.pool()
+                .runBulk(
+                        responder,
+                        () -> responder.respond(log.readCluster(reader -> export(reader, of, after, limit))));
+    }
+
+    private Response export(ClusterReader reader, Of of, Optional<ExportPlace> after, int limit) {
+        if (reader.isPending()) {
+            throw notReadable("this node merges a snapshot");
+        }
+        ExportPlace from = after.orElseGet(() -> new ExportPlace(reader.end(), 0, Optional.empty()));
+        // Else this page could lack a write that the changes will not bring either.
+        if (!from.changes().isCoveredBy(reader.end())) {
+            throw gone("this node lacks changes of the export's first node, or a replica was retired; ask the first"
+                    + " node, or begin the export again");
+        }
+        return of == Of.COUNTS ? exportCounts(reader, from, limit) : exportRegisters(reader, of, from, limit);
+    }
+
+    private Response exportCounts(ClusterReader reader, ExportPlace from, int limit) {
+        List<Subject> subjects = reader.subjects(from.after().map(RegisterKey::subject), limit);
+        // Likes are the first relation.
+        boolean more = subjects.size() == limit && subjects.get(limit - 1).relation() == Relation.LIKE;
+        ExportPlace next = more
+                ? from.after(new RegisterKey(subjects.get(limit - 1), Relation.FLAG))
+                : new ExportPlace(from.changes(), shards, Optional.empty());
+        return exportPage(counts(subjects), Of.COUNTS, next);
+    }
+
+    private Response exportRegisters(ClusterReader reader, Of of, ExportPlace from, int limit) {
+        Map<String, String> authors = new HashMap<>();
+        List<Change> changes = new ArrayList<>();
+        ExportPlace at = from;
+        // A page has rows of one shard. It passes over the shards that have no more.
+        for (boolean hasRead = false; !hasRead && at.shard() < shards; ) {
+            List<KeyedRegister> rows = reader.registers(at.shard(), at.after(), limit);
+            for (KeyedRegister row : rows) {
+                if (of.has(row.key().subject())) {
+                    changes.add(change("", at.shard(), row.key(), row.stored().register(), authors));
+                }
+            }
+            hasRead = !rows.isEmpty();
+            RegisterKey last = hasRead ? rows.get(rows.size() - 1).key() : null;
+            boolean goesOn = hasRead && (of == Of.EVERYTHING || last.subject().relation() == Relation.LIKE);
+            at = goesOn ? at.after(last) : new ExportPlace(at.changes(), at.shard() + 1, Optional.empty());
+        }
+        return exportPage(Change.encode(changes), of, at);
+    }
+
+    private Response exportPage(byte[] body, Of of, ExportPlace next) {
+        boolean more = next.shard() < shards;
+        return lines(body, more ? cursors.encode(exportOf(of), next.toBytes()) : cursor(next.changes()), more);
+    }
+
+    private Change change(String id, int shard, RegisterKey key, Register register, Map<String, String> authors) {
+        String author = Of.LIKES.has(key.subject())
+                ? authors.computeIfAbsent(
+                        key.subject().id(),
+                        post -> services.reader().author(post).orElse(""))
+                : "";
+        return Change.of(id, shard, key, register, author);
+    }
+
+    /** The counts of the posts among these subjects. They come from the store, which has no values of the count lane. */
+    private byte[] counts(Collection<Subject> subjects) {
+        JsonBytes json = new JsonBytes(64 * subjects.size());
+        for (Subject subject : subjects) {
+            if (Of.COUNTS.has(subject)) {
+                json.plain("{\"post\":").string(subject.id());
+                json.plain(",\"count\":" + services.reader().storedCount(subject) + "}\n");
+            }
+        }
+        return json.toBytes();
+    }
+
+    private static Response lines(byte[] body, String cursor, boolean more) {
+        return Response.of(HttpResponseStatus.OK, EventsRoute.LINES, body)
+                .with(EventCursors.HEADER, cursor)
+                .with(EventsRoute.MORE, Boolean.toString(more));
+    }
+
+    private static Of of(Request request) {
+        // A misspelt parameter would begin at the start, or give other lines.
+        request.query().requireOnly(Set.of("of", AFTER, "limit", "user"), "expected: of, after, limit");
+        String word = request.query().text("of");
+        for (Of of : Of.values()) {
+            if (word == null || word.equals(of.name().toLowerCase(Locale.ROOT))) {
+                return of;
+            }
+        }
+        throw ProblemException.field("of", "of: unknown (expected: likes, counts or everything)");
+    }
+
+    /** A node that joins would export an empty cluster. */
+    private void requireData() {
+        if (services.view().isJoining()) {
+            throw notReadable("this node still fetches the cluster's data");
+        }
+        services.view().notReadable().ifPresent(why -> {
+            throw notReadable(why);
+        });
+    }
+
+    private String cursor(ClusterPosition position) {
+        return cursors.encode(CHANGES, position.toBytes());
+    }
+
+    private static String exportOf(Of of) {
+        return "export of " + of;
+    }
+
+    private <T> Optional<T> open(String list, String text, Function<ByteBuffer, T> reading) {
+        try {
+            return cursors.open(list, text).map(ByteBuffer::wrap).map(reading);
+        } catch (IllegalArgumentException | BufferUnderflowException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static ProblemException unknown(String expected) {
+        return ProblemException.field(AFTER, "after: not a cursor of this cluster (expected: " + expected + ")");
+    }
+
+    private static ProblemException gone(String why) {
+        return new ProblemException(ProblemType.EVENTS_GONE, "after: " + why);
+    }
+
+    private static ProblemException notReadable(String why) {
+        return new ProblemException(ProblemType.NOT_READABLE, why).retryAfter(RETRY_SECONDS);
+    }
+
+    /**
+     * Where a page of an export begins.
+     *
+     * @param changes the end of the logs before the first page
+     * @param shard the number of shards after the last page
+     */
+    private record ExportPlace(ClusterPosition changes, int shard, Optional<RegisterKey> after) {
+        ExportPlace after(RegisterKey key) {
+            return new ExportPlace(changes, shard, Optional.of(key));
+        }
+
+        /** No id has a line break. */
+        byte[] toBytes() {
+            byte[] position = changes.toBytes();
+            byte[] ids = Ids.utf8(
+                    after.map(key -> key.subject().id() + "\n" + key.member()).orElse(""));
+            return ByteBuffer.allocate(position.length + Character.BYTES + 1 + ids.length)
+                    .put(position)
+                    .putChar((char) shard)
+                    .put(after.map(key -> key.subject().relation()).orElse(0).byteValue())
+                    .put(ids)
+                    .array();
+        }
+
+        static ExportPlace readFrom(ByteBuffer in, int shards) {
+            ClusterPosition changes = ClusterPosition.readFrom(in, shards);
+            int shard = in.getChar();
+            int relation = Byte.toUnsignedInt(in.get());
+            String[] ids = StandardCharsets.UTF_8.decode(in).toString().split("\n", 2);
+            if (shard >= shards || (relation != 0 && ids.length < 2)) {
+                throw new IllegalArgumentException("no place of an export");
+            }
+            ExportPlace start = new ExportPlace(changes, shard, Optional.empty());
+            return relation == 0
+                    ? start
+                    : start.after(
+                            new RegisterKey(new Subject(relation, Ids.check(AFTER, ids[0])), Ids.check(AFTER, ids[1])));
+        }
+    }
+}

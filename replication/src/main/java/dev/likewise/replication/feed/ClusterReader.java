@@ -1,0 +1,240 @@
+package dev.likewise.replication.feed;
+
+import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
+import dev.likewise.replication.feed.FeedEvent.Place;
+import dev.likewise.replication.feed.FeedReader.TrimmedException;
+import dev.likewise.replication.replica.ShardView;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Reads the writes of the whole cluster at one node: the logs of all origins, and the exports from which a consumer
+ * begins (ADR 0035). A consumer merges the writes as a replica does, so it ends with the registers of the cluster.
+ *
+ * <p>An instance serves one request. Calls block on the disk, and throw like those of {@link ShardReader}.
+ */
+public final class ClusterReader {
+    /** A page of an export ends when the bodies of its registers have this many bytes. */
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    /** How many registers one read of an export fetches. */
+    private static final int READ_ROWS = 500;
+
+    private final List<ShardReader> shards;
+    private final List<ShardView> durable;
+    private final SortedSet<ReplicaId> retired;
+
+    /**
+     * @param shards the readers of the node's store, by shard number
+     * @param durable the published views of these shards; later records are not read
+     * @param retired the retired replicas whose columns all shards have derived
+     */
+    public ClusterReader(List<ShardReader> shards, List<ShardView> durable, Set<ReplicaId> retired) {
+        this.shards = List.copyOf(shards);
+        this.durable = List.copyOf(durable);
+        this.retired = new TreeSet<>(retired);
+    }
+
+    /**
+     * One write of a register.
+     *
+     * @param place in the log of the register's writer
+     */
+    public record Write(Place place, RegisterKey key, Register register) {}
+
+    /**
+     * The content of some records.
+     *
+     * @param writes in the order of each log
+     * @param subjects all subjects whose counts these records may have changed
+     * @param more whether this node has more records now
+     */
+    public record Page(List<Write> writes, Set<Subject> subjects, ClusterPosition next, boolean more) {}
+
+    /** This node cannot go on from a position. Another node may; if none can, the consumer needs an export. */
+    public static final class GoneException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        GoneException(String why) {
+            super(why, null, false, false);
+        }
+    }
+
+    /** The position after all durable records. An export that begins now is followed by the changes from here. */
+    public ClusterPosition end() {
+        SortedMap<Long, FeedPosition> open = new TreeMap<>();
+        for (ReplicaId origin : origins()) {
+            if (!retired.contains(origin)) {
+                open.put(
+                        ClusterPosition.hash(origin),
+                        FeedPosition.behind(durable.stream()
+                                .map(view -> view.applied().seq(origin))
+                                .toList()));
+            }
+        }
+        SortedSet<Long> closed = new TreeSet<>();
+        long digest = 0;
+        for (ReplicaId origin : retired) {
+            closed.add(ClusterPosition.hash(origin));
+            // Late records and other branches of a retired replica change registers too.
+            for (ShardView view : durable) {
+                digest = digest(digest, view.applied().of(origin));
+                for (LogPosition tip : view.forks().of(origin)) {
+                    digest = digest(digest, tip);
+                }
+            }
+        }
+        return new ClusterPosition(open, closed, digest);
+    }
+
+    private static long digest(long digest, LogPosition position) {
+        return SubjectHash.mix(31 * digest + position.chain());
+    }
+
+    private SortedSet<ReplicaId> origins() {
+        SortedSet<ReplicaId> origins = new TreeSet<>();
+        durable.forEach(view -> origins.addAll(view.applied().asMap().keySet()));
+        return origins;
+    }
+
+    /**
+     * Reads whole records after a position, merged by their times. The position may be ahead of this node in some logs.
+     *
+     * @param limit the page ends with the record that brings it to this many writes and subjects
+     * @throws GoneException if records after the position are not here. Also if a replica was retired since the
+     *     consumer's export, once its records are read: the consumer may have writes that were lost with that replica.
+     */
+    public Page page(ClusterPosition after, int limit) {
+        List<ShardLog> unseen = unseen(after);
+        if (!after.hasClosedLogsOf(end()) && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {
+            throw new GoneException("a replica was retired, and may have lost changes that were read before");
+        }
+        PriorityQueue<ShardLog> byTime = new PriorityQueue<>(Comparator.comparing(ShardLog::committedAt));
+        List<Write> writes = new ArrayList<>();
+        Set<Subject> subjects = new LinkedHashSet<>();
+        ClusterPosition at = after;
+        try {
+            unseen.stream().filter(ShardLog::advance).forEach(byTime::add);
+            long bytes = 0;
+            while (!byTime.isEmpty()
+                    && Math.max(writes.size(), subjects.size()) < limit
+                    && bytes < FeedReader.PAGE_BYTES) {
+                ShardLog log = byTime.poll();
+                DecodedRecord record = log.record();
+                for (int row = 0; row < record.taps().size(); row++) {
+                    DecodedRecord.Tap tap = record.taps().get(row);
+                    writes.add(new Write(new Place(log.shard(), log.seq(), row), tap.key(), tap.register()));
+                    // A tap can move the column of a retired replica, which is in no record.
+                    subjects.add(tap.key().subject());
+                }
+                subjects.addAll(record.columns().keySet());
+                bytes += log.bytes();
+                at = at.at(log.origin(), log.shard(), log.seq(), shards.size());
+                if (log.advance()) {
+                    byTime.add(log);
+                }
+            }
+        } catch (TrimmedException e) {
+            throw new GoneException(e.getMessage());
+        }
+        writes.removeIf(write -> isTakenBack(write, after));
+        return new Page(writes, subjects, at, !byTime.isEmpty());
+    }
+
+    private List<ShardLog> unseen(ClusterPosition after) {
+        List<ShardLog> unseen = new ArrayList<>();
+        for (ShardView view : durable) {
+            view.applied().asMap().forEach((origin, end) -> {
+                long seen = after.seq(origin, view.shard());
+                if (seen < end.seq()) {
+                    unseen.add(new ShardLog(origin, shards.get(view.shard()), view.shard(), seen, end.seq()));
+                }
+            });
+        }
+        unseen.forEach(log -> log.holdAtMost(FeedReader.HELD_BYTES / unseen.size()));
+        return unseen;
+    }
+
+    /**
+     * Whether a present register has lost to a tombstone that the consumer will not get after this position. The
+     * consumer may not know that tombstone: an export lacks the purged ones.
+     */
+    private boolean isTakenBack(Write write, ClusterPosition after) {
+        if (!write.register().present()) {
+            return false;
+        }
+        int shard = write.place().shard();
+        StoredRegister now = shards.get(shard).registers(List.of(write.key())).get(0);
+        Register winner = now.register();
+        return winner.isNever()
+                || (winner.isTombstone()
+                        && now.tombstoneSeq() <= after.seq(winner.stamp().replica(), shard));
+    }
+
+    /**
+     * The next registers of one shard, with tombstones, in the order of their keys.
+     *
+     * @param limit the most registers to return, about; large bodies end a page sooner
+     * @return empty at the end
+     */
+    public List<ShardMoment.KeyedRegister> registers(int shard, Optional<RegisterKey> after, int limit) {
+        List<ShardMoment.KeyedRegister> rows = new ArrayList<>();
+        try (ShardMoment moment = shards.get(shard).moment()) {
+            Optional<RegisterKey> last = after;
+            long bytes = 0;
+            while (rows.size() < limit && bytes < BODY_BYTES_MAX) {
+                List<ShardMoment.KeyedRegister> more = moment.registers(last, Math.min(READ_ROWS, limit - rows.size()));
+                if (more.isEmpty()) {
+                    break;
+                }
+                rows.addAll(more);
+                bytes += more.stream()
+                        .mapToLong(row -> row.stored().register().body().size())
+                        .sum();
+                last = Optional.of(more.get(more.size() - 1).key());
+            }
+        }
+        return rows;
+    }
+
+    /**
+     * The next subjects that have columns in any shard, in their order.
+     *
+     * @return fewer than {@code limit} only at the end
+     */
+    public List<Subject> subjects(Optional<Subject> after, int limit) {
+        SortedSet<Subject> subjects = new TreeSet<>();
+        for (ShardReader shard : shards) {
+            try (ShardMoment moment = shard.moment()) {
+                moment.columns(after, limit).forEach(row -> subjects.add(row.subject()));
+            }
+            while (subjects.size() > limit) {
+                subjects.remove(subjects.last());
+            }
+        }
+        return List.copyOf(subjects);
+    }
+
+    /** Whether a shard merges a snapshot. Its registers are then no state of any log, so they must not be exported. */
+    public boolean isPending() {
+        return durable.stream().anyMatch(ShardView::pending);
+    }
+}

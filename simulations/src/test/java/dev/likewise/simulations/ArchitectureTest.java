@@ -66,11 +66,13 @@ class ArchitectureTest {
             .resideInAPackage("dev.likewise.replication.memory..");
 
     @ArchTest
-    static final ArchRule ONLY_THE_STORE_NAMES_ROCKSDB = noClasses()
+    static final ArchRule ONLY_THE_STORE_AND_CONSUMERS_NAME_ROCKSDB = noClasses()
             .that()
             .resideOutsideOfPackage("dev.likewise.node.store..")
             .and()
             .doNotHaveFullyQualifiedName("dev.likewise.simulations.bench.RawRocks")
+            .and()
+            .resideOutsideOfPackage("dev.likewise.cli.consumer..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.rocksdb..");
@@ -123,9 +125,9 @@ class ArchitectureTest {
             .resideInAPackage("dev.likewise.node.metrics..");
 
     @ArchTest
-    static final ArchRule ONLY_METRICS_SPEAK_PROMETHEUS = noClasses()
+    static final ArchRule ONLY_METRICS_AND_CONSUMERS_SPEAK_PROMETHEUS = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.likewise.node.metrics..")
+            .resideOutsideOfPackages("dev.likewise.node.metrics..", "dev.likewise.cli.consumer..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.micrometer..", "io.prometheus..");

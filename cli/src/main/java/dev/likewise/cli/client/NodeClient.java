@@ -2,6 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.client.Counts.Counted;
 import dev.likewise.crdt.Stamp;
+import dev.likewise.node.api.Change;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
@@ -188,6 +189,35 @@ public final class NodeClient implements AutoCloseable {
             call.withQuery("with", String.join(",", with));
         }
         return caller.sendForText(call, EventsPage::of);
+    }
+
+    /**
+     * The changes of the whole cluster after a cursor.
+     *
+     * @param everything whether to read all relations, not only likes
+     */
+    public ChangesPage changes(Who who, String after, boolean everything) {
+        HttpCall call = who.call("GET", "v1", "changes").withQuery("after", after);
+        return caller.sendForText(call.withQuery("of", everything ? "everything" : "likes"), ChangesPage::of);
+    }
+
+    /**
+     * One page of all registers. The cursor of the last page is for {@link #changes}.
+     *
+     * @param after the cursor of the page before; empty for the first page
+     */
+    public ChangesPage export(Who who, Optional<String> after, boolean everything) {
+        HttpCall call = who.call("GET", "v1", "export").withQuery("of", everything ? "everything" : "likes");
+        after.ifPresent(at -> call.withQuery("after", at));
+        return caller.sendForText(call, ChangesPage::of);
+    }
+
+    /** @param more whether the next page is there now */
+    public record ChangesPage(List<Change> changes, String cursor, boolean more) {
+        private static ChangesPage of(HttpAnswer answer) {
+            EventsPage page = EventsPage.of(answer);
+            return new ChangesPage(Change.decode(answer.body()), page.next(), page.more());
+        }
     }
 
     /**

@@ -1,0 +1,199 @@
+package dev.likewise.cli.consumer;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.ChangesPage;
+import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Time;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the changes of a cluster, and gives them to a consumer. It stays with one node while that node answers. It makes
+ * an export if the consumer has no cursor, or if no node that answers can go on from the cursor.
+ */
+public final class Follower {
+    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final int GONE = 410;
+
+    private final List<NodeClient> nodes;
+    private final Supplier<Who> who;
+    private final Time time;
+    private final Counter changes;
+    private final Counter exports;
+    private final Counter failures;
+
+    private int current;
+    private boolean hasRead;
+    private boolean isFailing;
+    private volatile boolean stopped;
+    private volatile boolean running;
+    private volatile boolean exporting;
+    private volatile long caughtUpNanos;
+
+    /**
+     * @param nodes of one cluster, at least one; the first is asked first
+     * @param who is asked for each call, so that a token can be replaced while the follower runs
+     */
+    public Follower(List<NodeClient> nodes, Supplier<Who> who, Time time, MeterRegistry meters) {
+        this.nodes = List.copyOf(nodes);
+        this.who = who;
+        this.time = time;
+        caughtUpNanos = time.nanos();
+        changes = Counter.builder("likewise.consumer.changes")
+                .description("Changes that the consumer has taken")
+                .register(meters);
+        exports = Counter.builder("likewise.consumer.exports")
+                .description("Exports that the consumer has begun")
+                .register(meters);
+        failures = Counter.builder("likewise.consumer.failures")
+                .description("Rounds in which no node answered")
+                .register(meters);
+        Gauge.builder("likewise.consumer.exporting", () -> exporting ? 1 : 0)
+                .description("1 while the consumer reads an export")
+                .register(meters);
+        Gauge.builder("likewise.consumer.lag.seconds", () -> running ? (time.nanos() - caughtUpNanos) / 1e9 : 0)
+                .description("Time since the consumer had all changes of its node; 0 while it does not follow")
+                .register(meters);
+    }
+
+    /**
+     * Follows until {@link #stop}. An exception of the consumer passes through, and the method may be called again.
+     *
+     * @throws Failure if the nodes refuse the very first call for good, as with a wrong token
+     */
+    public void run(FeedConsumer consumer) {
+        running = true;
+        try {
+            while (!isStopped()) {
+                Optional<String> cursor = consumer.cursor();
+                if (cursor.isEmpty() || !follow(consumer, cursor.get())) {
+                    export(consumer);
+                }
+            }
+        } finally {
+            running = false;
+        }
+    }
+
+    /** Lets {@link #run} return after the current page. Safe for all threads. */
+    public void stop() {
+        stopped = true;
+    }
+
+    public boolean isStopped() {
+        return stopped || Thread.currentThread().isInterrupted();
+    }
+
+    /** Reads one page. Returns false if the consumer needs an export. */
+    private boolean follow(FeedConsumer consumer, String cursor) {
+        Optional<ChangesPage> read = ask(consumer, node -> node.changes(who.get(), cursor, consumer.wantsEverything()));
+        if (read.isEmpty()) {
+            return isStopped();
+        }
+        ChangesPage page = read.get();
+        if (!page.cursor().equals(cursor)) {
+            consumer.changes(page.changes(), page.cursor());
+            changes.increment(page.changes().size());
+        }
+        if (!page.more()) {
+            caughtUpNanos = time.nanos();
+            rest(consumer);
+        }
+        return true;
+    }
+
+    private void export(FeedConsumer consumer) {
+        exporting = true;
+        try {
+            Optional<ChangesPage> read = exportPage(consumer, Optional.empty());
+            // Only now: a consumer must not give up its cursor while no node can export.
+            if (read.isPresent()) {
+                LOG.info("Reading an export from {}", nodes.get(current).url());
+                exports.increment();
+                consumer.exportBegins();
+            }
+            while (read.isPresent()) {
+                ChangesPage page = read.get();
+                consumer.exported(page.changes());
+                if (!page.more()) {
+                    consumer.exportEnds(page.cursor());
+                    LOG.info("The export is complete; following the changes");
+                    return;
+                }
+                read = exportPage(consumer, Optional.of(page.cursor()));
+            }
+            rest(consumer);
+        } finally {
+            exporting = false;
+        }
+    }
+
+    private Optional<ChangesPage> exportPage(FeedConsumer consumer, Optional<String> cursor) {
+        return ask(consumer, node -> node.export(who.get(), cursor, consumer.wantsEverything()));
+    }
+
+    /** Asks the nodes in turn, until one answers. Empty if the follower is stopped, or if the cursor is of no use. */
+    private Optional<ChangesPage> ask(FeedConsumer consumer, Function<NodeClient, ChangesPage> call) {
+        while (!isStopped()) {
+            Failure gone = null;
+            Failure failure = null;
+            boolean mayPass = false;
+            for (int tried = 0; tried < nodes.size(); tried++, current = (current + 1) % nodes.size()) {
+                try {
+                    ChangesPage page = call.apply(nodes.get(current));
+                    answered();
+                    return Optional.of(page);
+                } catch (Failure e) {
+                    if (e instanceof Refused refused && refused.status() == GONE) {
+                        gone = e;
+                    }
+                    failure = failure == null || !e.isTemporary() ? e : failure;
+                    mayPass |= e.isTemporary();
+                }
+            }
+            if (gone != null) {
+                LOG.info("No node can go on from the cursor: {}", gone.getMessage());
+                return Optional.empty();
+            }
+            failed(failure, mayPass);
+            rest(consumer);
+        }
+        return Optional.empty();
+    }
+
+    private void answered() {
+        if (isFailing) {
+            LOG.info("{} answers again", nodes.get(current).url());
+        }
+        isFailing = false;
+        hasRead = true;
+    }
+
+    /** At the start, a refusal is a mistake in the command. Later it is an expired token, which somebody will replace. */
+    private void failed(Failure failure, boolean mayPass) {
+        if (!hasRead && !mayPass) {
+            throw failure;
+        }
+        failures.increment();
+        if (!isFailing) {
+            LOG.warn("No node answers; trying again: {}", failure.getMessage());
+        }
+        isFailing = true;
+    }
+
+    private void rest(FeedConsumer consumer) {
+        consumer.idle();
+        time.pause(PAUSE);
+    }
+}

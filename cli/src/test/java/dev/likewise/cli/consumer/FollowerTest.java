@@ -1,0 +1,255 @@
+package dev.likewise.cli.consumer;
+
+import static dev.likewise.node.TestCluster.likes;
+import static dev.likewise.node.TestCluster.tap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Refused;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.Ledger.Cause;
+import dev.likewise.cli.consumer.Ledger.Move;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.LinkFault;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower and its ledger, against real nodes. */
+@Timeout(180)
+class FollowerTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+
+    @TempDir
+    Path dir;
+
+    private final ConcurrentLinkedQueue<Move> moves = new ConcurrentLinkedQueue<>();
+    private MeterRegistry meters = new SimpleMeterRegistry();
+    private TestCluster cluster;
+    private Follower follower;
+    private CompletableFuture<Void> running;
+
+    @BeforeEach
+    void makeCluster() {
+        cluster = new TestCluster(dir);
+    }
+
+    @AfterEach
+    void end() {
+        try {
+            stopFollowing();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void oneNodeGivesTheLikesOfAllRegionsAndALikeOfTwoRegionsOnce() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = cluster.found("eu");
+        Node ap = cluster.found("ap");
+        likes(us, 0, 100);
+        cluster.awaitConverged();
+        follow(ap);
+        awaitSum(100);
+
+        us.faults().orElseThrow().putLinkFault("eu", CUT);
+        us.faults().orElseThrow().putLinkFault("ap", CUT);
+        likes(us, 100, 150);
+        likes(eu, 100, 200);
+        awaitSum(200);
+        us.faults().orElseThrow().healLink("eu");
+        us.faults().orElseThrow().healLink("ap");
+        cluster.awaitConverged();
+        tap(us, "p0", "u0", false).get();
+
+        awaitSum(199);
+        assertThat(moves.stream().filter(move -> move.delta() != 0)).hasSize(201);
+        assertThat(exports()).isEqualTo(1);
+    }
+
+    @Test
+    void anotherNodeGoesOnFromTheCursorWithoutAnExport() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = cluster.found("eu");
+        follow(us, eu);
+        await().atMost(LIMIT).until(() -> exports() == 1);
+        likes(us, 0, 100);
+        awaitSum(100);
+
+        cluster.stop("us");
+        likes(eu, 100, 130);
+
+        awaitSum(130);
+        assertThat(moves).hasSize(130);
+        assertThat(exports()).isEqualTo(1);
+    }
+
+    @Test
+    void tapsThatWereLostWithADiskAreTakenBack() throws Exception {
+        Node us = cluster.start(cluster.config("us").with("found", "true").with("stop-ship-timeout", "10ms"));
+        Node eu = cluster.found("eu");
+        likes(us, 0, 10);
+        cluster.awaitConverged();
+        follow(us, eu);
+        awaitSum(10);
+        eu.faults().orElseThrow().putLinkFault("us", CUT);
+        likes(us, 10, 30);
+        tap(us, "p0", "u0", false).get();
+        awaitSum(29);
+
+        loseDisk(us, eu);
+
+        awaitSum(10);
+        assertThat(moves).filteredOn(move -> move.cause() == Cause.DROPPED).hasSize(20);
+        assertThat(exports()).isEqualTo(2);
+    }
+
+    @Test
+    void theLossOfADiskLosesNoEventThatAnotherNodeHas() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = cluster.found("eu");
+        likes(eu, 0, 1);
+        follow(eu);
+        awaitSum(1);
+        stopFollowing();
+        likes(us, 1, 30);
+        tap(us, "p1", "u1", false).get();
+        cluster.awaitConverged();
+        String origin = us.view().self() + ":";
+
+        loseDisk(us, eu);
+        follow(eu);
+
+        awaitSum(29);
+        assertThat(moves.stream().skip(1))
+                .hasSize(30)
+                .allMatch(
+                        move -> move.cause() == Cause.TAP && move.change().id().startsWith(origin));
+    }
+
+    private void loseDisk(Node node, Node survivor) throws Exception {
+        ReplicaId lost = node.view().self();
+        cluster.stop(lost.region());
+        survivor.retirements().retire(lost).toCompletableFuture().get();
+    }
+
+    @Test
+    void aConsumerThatWasAwayLongerThanTheRetentionIsMended() throws Exception {
+        Node us = cluster.start(cluster.config("us")
+                .with("found", "true")
+                .with("events-retention", "0ms")
+                .with("trim-every", "10ms"));
+        likes(us, 0, 20);
+        follow(us);
+        awaitSum(20);
+        stopFollowing();
+        tap(us, "p0", "u0", false).get();
+        likes(us, 20, 25);
+        try (NodeClient client = client(us);
+                Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> {})) {
+            String cursor = ledger.cursor().orElseThrow();
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThatThrownBy(() -> client.changes(Who.ANONYMOUS, cursor, false))
+                            .hasMessageContaining("410"));
+        }
+
+        follow(us);
+
+        awaitSum(24);
+        assertThat(moves).hasSize(26).filteredOn(move -> move.delta() < 0).hasSize(1);
+    }
+
+    @Test
+    void aNewClusterOfTheSameNameReplacesTheLikesOfTheOldOne() throws Exception {
+        likes(cluster.found("us"), 0, 20);
+        follow(cluster.get("us"));
+        awaitSum(20);
+        tap(cluster.get("us"), "p0", "late", true).get();
+        awaitSum(21);
+        stopFollowing();
+        cluster.stop("us");
+
+        likes(cluster.found("eu"), 0, 3);
+        follow(cluster.get("eu"));
+
+        awaitSum(3);
+        assertThat(moves).filteredOn(move -> move.cause() == Cause.DROPPED).hasSize(18);
+    }
+
+    @Test
+    void aWrongTokenEndsTheFollowerAtItsStart() throws Exception {
+        Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
+        Node us = cluster.start(cluster.config("us")
+                .with("found", "true")
+                .with("jwt-secret-file", secret.toString())
+                .with("auth", "jwt"));
+        try (NodeClient client = client(us);
+                Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> {})) {
+            Follower anonymous = new Follower(List.of(client), () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+
+            assertThatThrownBy(() -> anonymous.run(ledger))
+                    .isInstanceOf(Refused.class)
+                    .hasMessageContaining("--token-file");
+        }
+    }
+
+    private void follow(Node... nodes) {
+        List<NodeClient> clients = Stream.of(nodes).map(FollowerTest::client).toList();
+        meters = new SimpleMeterRegistry();
+        Follower started = new Follower(clients, () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+        follower = started;
+        running = CompletableFuture.runAsync(
+                () -> {
+                    try (Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> moves.addAll(moved))) {
+                        started.run(ledger);
+                    } finally {
+                        clients.forEach(NodeClient::close);
+                    }
+                },
+                task -> new Thread(task, "follower").start());
+    }
+
+    private static NodeClient client(Node node) {
+        return new NodeClient(
+                URI.create("http://127.0.0.1:" + node.httpAddress().getPort()), LIMIT, line -> {});
+    }
+
+    private void stopFollowing() {
+        if (follower != null) {
+            await().atMost(LIMIT)
+                    .until(() ->
+                            meters.get("likewise.consumer.exporting").gauge().value() == 0);
+            follower.stop();
+            running.join();
+        }
+    }
+
+    private void awaitSum(long sum) {
+        await().atMost(LIMIT)
+                .untilAsserted(() ->
+                        assertThat(moves.stream().mapToLong(Move::delta).sum()).isEqualTo(sum));
+    }
+
+    private double exports() {
+        return meters.get("likewise.consumer.exports").counter().count();
+    }
+}

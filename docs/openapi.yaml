@@ -4551,7 +4551,7 @@ components:
           type: string
           description: what the line is, if it is no like; docs/moving.md says which members each setting has
           enum: [author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report, queued,
-            comment_settings, hidden_words, block, restrict, adopted, forgotten, forget_user, forget_post]
+            comment_settings, hidden_words, block, restrict, adopted, viewers, forgotten, forget_user, forget_post]
         setting_key:
           $ref: "#/components/schemas/Id"
         setting_value:

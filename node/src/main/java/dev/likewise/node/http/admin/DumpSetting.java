@@ -1,5 +1,6 @@
 package dev.likewise.node.http.admin;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
@@ -43,6 +44,8 @@ enum DumpSetting {
     BLOCK(Relation.BLOCKS, Part.USER, Part.KEY),
     RESTRICT(Relation.RESTRICTS, Part.USER, Part.KEY),
     ADOPTED(Relation.ADOPTED_BY, Part.USER, Part.KEY),
+    /** A sketch of viewers. Its key comes from its bytes. */
+    VIEWERS(Relation.VIEWERS, Part.POST, Part.FLAG),
     /** The receipt of an erasure. */
     FORGOTTEN(Erasure.RECEIPTS, Part.KEY),
     /** An erasure that has not ended. The new cluster finishes it. */
@@ -126,7 +129,7 @@ enum DumpSetting {
     }
 
     private boolean hasValue() {
-        return this == COMMENT || this == REPORT || this == COMMENT_SETTINGS || this == HIDDEN_WORDS;
+        return this == COMMENT || this == REPORT || this == COMMENT_SETTINGS || this == HIDDEN_WORDS || this == VIEWERS;
     }
 
     /** Refuses the texts of a line if one is missing, too many, or wrong. */
@@ -169,6 +172,10 @@ enum DumpSetting {
                     comment.status().kind(),
                     comment.body(written.rank()));
         }
+        Body body = DumpValues.body(relation, line.settingValue());
+        if (this == VIEWERS) {
+            return new Dated(RegisterKey.importedSketch(line.post(), body), 1, date, 0, body);
+        }
         String id = text(subject, line, fixedSubject);
         Subject set = this == COMMENT_LIKE
                 ? Subject.likesOfComment(id)
@@ -178,7 +185,7 @@ enum DumpSetting {
                 1,
                 date,
                 this == COMMENT_LIKE ? line.reactionKind() : 0,
-                DumpValues.body(relation, line.settingValue()));
+                body);
     }
 
     private static String text(Part part, DumpLine line, String fixed) {

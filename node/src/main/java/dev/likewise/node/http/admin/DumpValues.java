@@ -14,14 +14,16 @@ import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.json.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The bodies of registers as the {@code setting_value} of a {@link DumpLine}: one JSON object. A file never holds the
- * stored bytes. So a value passes the same checks as a request, and a node can read each body that it has imported.
+ * The bodies of registers as the {@code setting_value} of a {@link DumpLine}: one JSON object. A value passes the same
+ * checks as a request, so a node can read each body that it has imported. Only a sketch of viewers travels as its bytes;
+ * a node skips a sketch that it cannot read.
  *
  * <p>The methods that read throw {@link dev.likewise.node.http.server.ProblemException} or {@link
  * IllegalArgumentException}.
@@ -34,6 +36,7 @@ final class DumpValues {
     private static final String EDITED = "edited_ms";
     private static final String RANK = "rank";
     private static final String REASON = "reason";
+    private static final String SKETCH = "sketch";
     private static final String WORDS = "words";
 
     private DumpValues() {}
@@ -92,6 +95,8 @@ final class DumpValues {
             case Relation.COMMENT_SETTINGS -> text;
             case Relation.HIDDEN_WORDS -> JsonText.of(Map.of(WORDS, HiddenWords.in(body)));
             case Relation.REPORT -> JsonText.of(Map.of(REASON, text));
+            case Relation.VIEWERS ->
+                JsonText.of(Map.of(SKETCH, Base64.getEncoder().encodeToString(body.bytes())));
             default -> "";
         };
     }
@@ -107,6 +112,10 @@ final class DumpValues {
                 yield Body.of(
                         Body.UNRANKED, Ids.utf8(CommentsApi.plainText(REASON, reason, CommentsApi.REASON_BYTES_MAX)));
             }
+            case Relation.VIEWERS ->
+                Body.of(
+                        Body.UNRANKED,
+                        Base64.getDecoder().decode(fields(value, SKETCH).text(SKETCH)));
             default -> Body.NONE;
         };
     }

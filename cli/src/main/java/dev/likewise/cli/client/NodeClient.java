@@ -212,11 +212,20 @@ public final class NodeClient implements AutoCloseable {
         return caller.sendForText(call, ChangesPage::of);
     }
 
-    /** @param more whether the next page is there now */
-    public record ChangesPage(List<Change> changes, String cursor, boolean more) {
+    /**
+     * @param more whether the next page is there now
+     * @param replicas only in an export: a hash of each replica that the cluster ever had
+     */
+    public record ChangesPage(List<Change> changes, String cursor, boolean more, List<String> replicas) {
         private static ChangesPage of(HttpAnswer answer) {
             EventsPage page = EventsPage.of(answer);
-            return new ChangesPage(Change.decode(answer.body()), page.next(), page.more());
+            return new ChangesPage(
+                    Change.decode(answer.body()),
+                    page.next(),
+                    page.more(),
+                    answer.header("Likewise-Replicas")
+                            .map(all -> List.of(all.split(",")))
+                            .orElse(List.of()));
         }
     }
 

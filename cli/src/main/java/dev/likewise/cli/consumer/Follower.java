@@ -34,6 +34,7 @@ public final class Follower {
     private final Counter failures;
 
     private int current;
+    private List<String> replicas = List.of();
     private boolean hasRead;
     private boolean isFailing;
     private volatile boolean stopped;
@@ -95,6 +96,11 @@ public final class Follower {
         return stopped || Thread.currentThread().isInterrupted();
     }
 
+    /** A hash of each replica that the cluster of the last export ever had. Two clusters have none in common. */
+    public List<String> replicas() {
+        return replicas;
+    }
+
     /** Reads one page. Returns false if the consumer needs an export. */
     private boolean follow(FeedConsumer consumer, String cursor) {
         Optional<ChangesPage> read = ask(consumer, node -> node.changes(who.get(), cursor, consumer.wantsEverything()));
@@ -121,6 +127,7 @@ public final class Follower {
             if (read.isPresent()) {
                 LOG.info("Reading an export from {}", nodes.get(current).url());
                 exports.increment();
+                replicas = read.get().replicas();
                 consumer.exportBegins();
             }
             while (read.isPresent()) {

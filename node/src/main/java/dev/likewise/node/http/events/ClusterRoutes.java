@@ -5,6 +5,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
@@ -30,12 +31,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * {@code GET /v1/changes} and {@code GET /v1/export}: the writes of the whole cluster, and the state from which a consumer
@@ -44,6 +47,7 @@ import java.util.function.Function;
 public final class ClusterRoutes {
     private static final String AFTER = EventCursors.AFTER;
     private static final String CHANGES = "changes";
+    private static final String REPLICAS = "Likewise-Replicas";
     private static final int LIMIT_MAX = 5_000;
     private static final int RETRY_SECONDS = 1;
 
@@ -191,7 +195,15 @@ public final class ClusterRoutes {
 
     private Response exportPage(byte[] body, Of of, ExportPlace next) {
         boolean more = next.shard() < shards;
-        return lines(body, more ? cursors.encode(exportOf(of), next.toBytes()) : cursor(next.changes()), more);
+        return lines(body, more ? cursors.encode(exportOf(of), next.toBytes()) : cursor(next.changes()), more)
+                .with(REPLICAS, replicas());
+    }
+
+    /** Short hashes, because the list grows with each retired replica, and proxies limit headers. */
+    private String replicas() {
+        return services.view().members().asMap().keySet().stream()
+                .map(replica -> HexFormat.of().toHexDigits((int) SubjectHash.of(replica.toString())))
+                .collect(Collectors.joining(","));
     }
 
     private Change change(String id, int shard, RegisterKey key, Register register, Map<String, String> authors) {

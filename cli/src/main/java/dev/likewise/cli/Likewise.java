@@ -25,6 +25,7 @@ import dev.likewise.cli.command.TapCommand;
 import dev.likewise.cli.command.TopCommand;
 import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
+import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
 import dev.likewise.cli.local.DoctorCommand;
@@ -114,6 +115,7 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new SalvageCommand(shell))
                 .addSubcommand(new ImportCommand(shell))
                 .addSubcommand(new ExportCommand(shell))
+                .addSubcommand(new ArchiveCommand(shell))
                 .addSubcommand(new ReplayCommand(shell))
                 .addSubcommand(new TokenCommand(shell))
                 .addSubcommand(new DoctorCommand(shell))

@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** A command, with the options that all commands have. An instance runs once. */
 public abstract class BaseCommand implements Callable<Integer> {
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)?");
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)?");
 
     protected final Shell shell;
 
@@ -66,6 +66,7 @@ public abstract class BaseCommand implements Callable<Integer> {
             case "ms" -> Duration.ofMillis(n);
             case "m" -> Duration.ofMinutes(n);
             case "h" -> Duration.ofHours(n);
+            case "d" -> Duration.ofDays(n);
             default -> Duration.ofSeconds(n);
         };
     }

@@ -175,7 +175,8 @@ public final class ExportCommand extends ClientCommand {
         return id.indexOf(',') < 0 && id.indexOf('"') < 0 ? id : '"' + id.replace("\"", "\"\"") + '"';
     }
 
-    private static String json(DumpLine line) {
+    /** A line of NDJSON, without its end. */
+    static String json(DumpLine line) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("post", line.post());
         json.put("user", line.user());

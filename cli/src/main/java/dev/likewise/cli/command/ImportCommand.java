@@ -5,6 +5,8 @@ import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
+import dev.likewise.cli.consumer.archive.ArchiveOptions;
+import dev.likewise.cli.consumer.archive.Rebuild;
 import dev.likewise.cli.dump.Columns;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.dump.Dump;
@@ -15,24 +17,32 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.NodeStatus;
+import dev.likewise.node.disk.Trees;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,7 +51,7 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Adds likes with their dates, and base counts, from CSV, NDJSON, COPY, pg_dump or redis-cli, also"
-                    + " gzipped. Newer taps stay. After a break, run it again.",
+                    + " gzipped. Also rebuilds a cluster from what 'likewise archive' has written. Newer taps stay. After a break, run it again.",
             "The first --admin takes the lines. With one --admin for each region, the command then waits for the"
                     + " regions (--timeout, default: 2m without progress) and compares every line in each. Exit code 1"
                     + " if a line is rejected or missing, or if the regions differ."
@@ -52,7 +62,8 @@ import picocli.CommandLine.Parameters;
             "  likewise import likes.csv --dry-run",
             "  likewise import likes.csv.gz --admin 127.0.0.1:7080 --admin 127.0.0.1:7081",
             "  likewise import likes.copy --header post,user,date --zone Europe/Berlin",
-            "  likewise import sets.txt --strip-prefix likes: --as-of 2026-01-31T09:30:00Z"
+            "  likewise import sets.txt --strip-prefix likes: --as-of 2026-01-31T09:30:00Z",
+            "  likewise import s3://cold/likes --s3-region eu-west-1"
         })
 public final class ImportCommand extends ClientCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -63,8 +74,10 @@ public final class ImportCommand extends ClientCommand {
     /** How many bad lines are named without {@code -v}. */
     private static final int REJECTED_NAMED_MAX = 20;
 
-    @Parameters(paramLabel = "FILE", description = "The dump; - for standard input.")
-    Path file;
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The dump; - for standard input. Or an archive: a directory, or s3://BUCKET/PREFIX.")
+    String input;
 
     @Option(names = "--dry-run", description = "Write nothing; say what an import would do.")
     boolean dryRun;
@@ -114,6 +127,18 @@ public final class ImportCommand extends ClientCommand {
             description = "The time zone of dates without an offset (default: UTC).")
     String zone;
 
+    @Option(names = "--until", paramLabel = "DATE", description = "Leave out what the archive has got after this time.")
+    String until;
+
+    @Option(
+            names = "--scratch",
+            paramLabel = "DIR",
+            description = "Where a pipe or an archive is kept during the import. Default: Java's temporary directory.")
+    Path scratch;
+
+    @Mixin
+    ArchiveOptions archive = new ArchiveOptions();
+
     private int rejectedSeen;
 
     public ImportCommand(Shell shell) {
@@ -125,54 +150,101 @@ public final class ImportCommand extends ClientCommand {
         if (dryRun && check) {
             throw Failure.usage("give --dry-run or --check, not both");
         }
+        boolean archived = ArchiveOptions.isArchive(input);
+        if (until != null && !archived) {
+            throw Failure.usage("--until is only for an archive: give a directory, or s3://BUCKET/PREFIX");
+        }
+        Path file = Path.of(input);
         // A named pipe has no useful time either.
-        boolean piped = file.toString().equals("-")
-                || (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file));
+        boolean copied = archived || input.equals("-") || (Files.exists(file) && !Files.isRegularFile(file));
         try {
-            Dump.Options options = options(piped);
+            Dump.Options options = options(
+                    copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant(), copied);
             List<AdminClient> nodes = adminClients();
             List<Answer<NodeStatus>> statuses = Unreachable.callAll(nodes, AdminClient::status);
             Answer.requireDistinct(statuses, Answer::label);
-            Path source = piped ? Files.createTempFile("likewise-import-", "") : file;
+            List<String> names = Answer.labels(statuses);
+            if (!copied) {
+                return move(open(file, options, output), options.dumpedMicros(), nodes, names, output);
+            }
+            Path directory = makeScratch();
             try {
-                if (piped) {
-                    source.toFile().deleteOnExit();
-                    keep(source);
+                Path copy = directory.resolve("lines");
+                if (archived) {
+                    options = options(rebuild(copy, output), true);
+                } else {
+                    keep(copy);
                 }
-                return move(
-                        open(source, options, output), options.dumpedMicros(), nodes, Answer.labels(statuses), output);
+                return move(open(copy, options, output), options.dumpedMicros(), nodes, names, output);
             } finally {
-                if (piped) {
-                    Files.deleteIfExists(source);
-                }
+                remove(directory);
             }
         } catch (IOException e) {
-            String what = piped ? "cannot copy the input to a temporary file" : "cannot read " + file;
+            String what = copied ? "cannot copy the input to a temporary file" : "cannot read " + file;
             throw Failure.usage(what + " (" + Failure.fileReason(e) + ")", e);
+        }
+    }
+
+    private Path makeScratch() throws IOException {
+        Path parent = scratch == null ? Path.of(System.getProperty("java.io.tmpdir")) : scratch;
+        if (!Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        Path directory = Files.createTempDirectory(parent, "likewise-import-");
+        shell.stop().onStop(() -> remove(directory));
+        return directory;
+    }
+
+    private void remove(Path directory) {
+        try {
+            Trees.remove(directory);
+        } catch (IOException e) {
+            output().warning("cannot remove " + directory + " (" + Failure.fileReason(e) + "): remove it yourself");
         }
     }
 
     /** Copies a pipe, because the command reads its input several times. */
     private void keep(Path copy) throws IOException {
-        try (InputStream in = file.toString().equals("-") ? System.in : Files.newInputStream(file);
-                OutputStream out = Files.newOutputStream(copy)) {
-            in.transferTo(out);
+        try (InputStream in = input.equals("-") ? System.in : Files.newInputStream(Path.of(input))) {
+            Files.copy(in, copy);
         }
     }
 
-    private Dump.Options options(boolean piped) throws IOException {
-        Instant now = Instant.now();
-        long latest = Dates.micros(now.plus(SKEW));
-        long dumped = Dates.micros(piped ? now : Files.getLastModifiedTime(file).toInstant());
-        ZoneId zoneId;
+    /** Makes a dump of an archive, and returns its time. So a damaged archive fails before the import writes. */
+    private Instant rebuild(Path dump, Output output) throws IOException {
+        Optional<Instant> limit =
+                Optional.ofNullable(until).map(date -> Instant.EPOCH.plus(micros("--until", date), ChronoUnit.MICROS));
+        try (Rebuild rebuild = Rebuild.in(dump.resolveSibling("registers"));
+                Writer out = new BufferedWriter(new OutputStreamWriter(
+                        new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
+            Instant last = rebuild.read(
+                    input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
+            rebuild.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
+            // The archiver's clock may be ahead.
+            return Collections.min(List.of(last, Instant.now()));
+        }
+    }
+
+    private ZoneId zoneId() {
         try {
-            zoneId = ZoneId.of(zone).normalized();
-            dumped = asOf == null ? dumped : Dates.parse(asOf, zoneId);
+            return ZoneId.of(zone).normalized();
         } catch (DateTimeException e) {
             throw Failure.usage("--zone: '" + zone + "' (expected: like UTC, Europe/Berlin or +02:00)", e);
-        } catch (IllegalArgumentException e) {
-            throw Failure.usage(e.getMessage().replaceFirst("^date", "--as-of"), e);
         }
+    }
+
+    private long micros(String option, String date) {
+        try {
+            return Dates.parse(date, zoneId());
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage().replaceFirst("^date", option), e);
+        }
+    }
+
+    /** @param made the time of the dump, unless {@code --as-of} gives one */
+    private Dump.Options options(Instant made, boolean copied) {
+        long latest = Dates.micros(Instant.now().plus(SKEW));
+        long dumped = asOf == null ? Dates.micros(made) : micros("--as-of", asOf);
         if (dumped < 0 || dumped > latest) {
             throw Failure.usage(
                     "the time of the dump is in the future or before 1970: give the right one with --as-of");
@@ -180,7 +252,7 @@ public final class ImportCommand extends ClientCommand {
         Optional<String> onlyPost = Optional.ofNullable(post).map(id -> checkId("--post", id));
         // A query in a pipe may begin after this command, and see likes that are newer than its start.
         return new Dump.Options(
-                new Columns(roles), header, onlyPost, prefixes, zoneId, dumped, piped ? Long.MAX_VALUE : latest);
+                new Columns(roles), header, onlyPost, prefixes, zoneId(), dumped, copied ? Long.MAX_VALUE : latest);
     }
 
     private Dump open(Path source, Dump.Options options, Output output) {

@@ -3,11 +3,15 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.Trust;
+import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.Node;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
 import java.net.URI;
@@ -17,9 +21,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A real node whose users do all that an export must carry. It also tells what these users then see. */
@@ -94,6 +100,21 @@ public final class Forum implements AutoCloseable {
 
     public String call(String user, String request) {
         return call(user, request, "");
+    }
+
+    /** All lines of this node's export. */
+    public List<DumpLine> lines() {
+        List<DumpLine> lines = new ArrayList<>();
+        try (AdminClient client = new AdminClient(
+                URI.create(admin()), false, Who.ANONYMOUS, Trust.USUAL, Duration.ofSeconds(30), line -> {})) {
+            Optional<String> cursor = Optional.empty();
+            do {
+                AdminClient.ExportPage page = client.export(cursor);
+                lines.addAll(page.lines());
+                cursor = page.next();
+            } while (cursor.isPresent());
+        }
+        return lines;
     }
 
     /** Adds a comment, or a reply if there is a parent, and returns its id. */

@@ -1,0 +1,67 @@
+package dev.likewise.cli.consumer.archive;
+
+import dev.likewise.cli.shell.Failure;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** The options that say how to reach an archive. {@code archive} and {@code import} share them. */
+public final class ArchiveOptions {
+    private static final Pattern BUCKET = Pattern.compile("s3://([^/]+)/*(.*?)/*");
+
+    @Option(
+            names = "--s3-endpoint",
+            paramLabel = "URL",
+            description = "The address of an S3 server other than Amazon's.")
+    URI endpoint;
+
+    @Option(
+            names = "--s3-region",
+            paramLabel = "REGION",
+            description = "The bucket's region. Default: AWS_REGION, or the AWS profile.")
+    String region;
+
+    @Option(
+            names = "--s3-path-style",
+            description = "Name the bucket in the path of each request, not in the host name.")
+    boolean pathStyle;
+
+    /** Whether a name is that of a bucket or a directory, and not of a file. */
+    public static boolean isArchive(String place) {
+        return place.startsWith("s3://") || Files.isDirectory(Path.of(place));
+    }
+
+    /** The caller must close the target. */
+    Target open(String place) throws IOException {
+        Matcher bucket = BUCKET.matcher(place);
+        if (!bucket.matches()) {
+            if (place.isEmpty() || place.contains("://")) {
+                throw Failure.usage("archive: '" + place + "' (expected: a directory, or s3://BUCKET/PREFIX)");
+            }
+            return new Directory(Path.of(place));
+        }
+        if (endpoint != null
+                && (endpoint.getHost() == null || !endpoint.toString().matches("https?://.*"))) {
+            throw Failure.usage("--s3-endpoint: '" + endpoint + "' (expected: http://HOST:PORT or https://HOST:PORT)");
+        }
+        return new Bucket(
+                bucket.group(1),
+                bucket.group(2).isEmpty() ? "" : bucket.group(2) + "/",
+                Optional.ofNullable(endpoint),
+                Optional.ofNullable(region),
+                pathStyle);
+    }
+
+    /** The end of a command that cannot reach its archive. */
+    static Failure unusable(String place, IOException e) {
+        return Failure.usage(
+                "cannot use the archive " + place + " (" + Failure.fileReason(e) + "): check its name and "
+                        + (place.startsWith("s3://") ? "the --s3 options, and the AWS credentials" : "its permissions"),
+                e);
+    }
+}

@@ -1,0 +1,507 @@
+package dev.likewise.cli.consumer.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.Main;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.Follower;
+import dev.likewise.cli.consumer.archive.Archive.Commit;
+import dev.likewise.cli.consumer.archive.Archiver.Schedule;
+import dev.likewise.cli.consumer.archive.RunningArchiver.Fault;
+import dev.likewise.cli.consumer.archive.RunningArchiver.Killed;
+import dev.likewise.cli.local.Forum;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.http.admin.DumpLine;
+import dev.likewise.node.json.JsonText;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/**
+ * {@code archive}, and {@code import} from an archive, with real nodes. {@code -Dkills=N} sets how often the first test
+ * kills the archiver in each of its three parts, and {@code -Dseed=N} chooses its taps and the points of the kills.
+ */
+@Timeout(600)
+class ColdStorageTest {
+    private static final int KILLS = Integer.getInteger("kills", 5);
+    private static final int POSTS = 6;
+    private static final Schedule USUAL = new Schedule(Duration.ofMillis(20), Duration.ofDays(1), Duration.ofDays(7));
+    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+
+    private final Random random = new Random(Long.getLong("seed", 26));
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    @TempDir
+    Path dir;
+
+    private String place;
+    private List<String> options = List.of();
+    private Target target;
+
+    @BeforeEach
+    void useDirectory() {
+        place = dir.resolve("cold").toString();
+        target = new Directory(Path.of(place));
+    }
+
+    private void use(String kind) throws IOException {
+        if (kind.equals("S3")) {
+            options = closing(new S3Server(dir.resolve("s3"))).options();
+            place = "s3://cold/some/prefix";
+            target = closing(access().open(place));
+        }
+    }
+
+    private ArchiveOptions access() {
+        return CommandLine.populateCommand(new ArchiveOptions(), options.toArray(String[]::new));
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        if (!open.isEmpty()) {
+            AutoCloseable last = open.pop();
+            try {
+                last.close();
+            } finally {
+                closeAll();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"directory", "S3"})
+    void aClusterThatIsRebuiltFromTheArchiveAloneCountsTheSame(String kind) throws Exception {
+        use(kind);
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")).with("chaos", "true"));
+        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("stop-ship-timeout", "10ms"));
+        us.ok("import", file("post,base_count\np0,1000\np1,7\n"));
+        tapWhileKilling(us, us, eu);
+        us.discuss();
+        us.ok("import", file("post,base_count\np1,0\np2,30\n"));
+        catchUp(us);
+
+        us.node().faults().orElseThrow().putLinkFault("eu", CUT);
+        tapWhileKilling(eu, us, eu);
+        us.node().faults().orElseThrow().healLink("eu");
+        us.ok("wait", "--converged", "--admin", eu.admin(), "--timeout", "99h");
+        catchUp(us);
+
+        // The archive gets taps that are then lost with their disk.
+        us.node().faults().orElseThrow().putLinkFault("eu", CUT);
+        eu.call("lost", "PUT /v1/me/likes/p0");
+        catchUp(eu);
+        ReplicaId lost = eu.node().view().self();
+        stop(eu);
+        us.node().retirements().retire(lost).toCompletableFuture().get();
+        tapWhileKilling(us, us);
+
+        us.call("last", "PUT /v1/me/likes/p0");
+        Process command = startCommand(us);
+        try {
+            awaitArchived(us);
+        } finally {
+            command.destroyForcibly().waitFor();
+        }
+        Map<String, Object> counts = counts(us);
+        List<String> discussion = us.discussion();
+        stop(us);
+
+        Forum rebuilt = start(Forum.config("new", "ap", dir.resolve("ap")).with("shards", "3"));
+        CommandRun run = rebuild(rebuilt, "--strict");
+
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
+        assertThat(counts(rebuilt)).isEqualTo(counts);
+        assertThat(rebuilt.discussion()).isEqualTo(discussion);
+        assertThat(rebuilt.ok("export").out())
+                .contains("p0,last,", ",1000,", "Bob answers")
+                .doesNotContain("lost");
+        assertThat(dir.resolve("scratch")).isEmptyDirectory();
+    }
+
+    /** Each archiver dies before or after one of its first writes, while users tap in these regions. */
+    private void tapWhileKilling(Forum followed, Forum... regions) {
+        for (int kill = 0; kill < KILLS; kill++) {
+            AtomicInteger left = new AtomicInteger(1 + random.nextInt(12));
+            Fault killing = (name, done) -> {
+                if (!name.equals("likewise-archive") && left.decrementAndGet() == 0) {
+                    throw new Killed();
+                }
+            };
+            try (RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), killing, followed)) {
+                patiently().until(() -> {
+                    Stream.of(regions).forEach(this::tap);
+                    return archiver.hasEnded();
+                });
+            }
+        }
+    }
+
+    private void tap(Forum region) {
+        String user = "u" + random.nextInt(20);
+        String like = "/v1/me/likes/p" + random.nextInt(POSTS);
+        switch (random.nextInt(4)) {
+            case 0 -> region.call(user, "DELETE " + like);
+            case 1 -> region.call(user, "PUT " + like, "{\"reaction\":\"wow\"}");
+            default -> region.call(user, "PUT " + like);
+        }
+    }
+
+    /** The count and the reactions of each post. */
+    private static Map<String, Object> counts(Forum forum) {
+        Map<String, Object> counts = new TreeMap<>();
+        for (int post = 0; post < POSTS; post++) {
+            var columns = forum.node().reads().storedColumns(Subject.post("p" + post));
+            counts.put("p" + post, List.of(columns.count(), columns.raw(2)));
+        }
+        return counts;
+    }
+
+    private Process startCommand(Forum node) throws IOException {
+        List<String> line = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        line.addAll(List.of("archive", "--to", place, "--url", node.url(), "--flush-every", "20ms"));
+        line.addAll(options);
+        ProcessBuilder builder = new ProcessBuilder(line)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putAll(S3Server.CREDENTIALS);
+        return builder.start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"directory", "S3"})
+    void ofTwoArchiversOneStandsByAndTakesOverAndOldFilesAreDeleted(String kind) throws IOException {
+        use(kind);
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        tap(us);
+        catchUp(us);
+        List<String> first = target.list("exports");
+        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
+        List<RunningArchiver> both = Stream.generate(
+                        () -> closing(new RunningArchiver(target, forgetful, tomorrow, Fault.NONE, us)))
+                .limit(2)
+                .toList();
+
+        AtomicInteger standing = new AtomicInteger();
+        patiently().until(() -> {
+            tap(us);
+            standing.set(both.get(0).metric("archive.standby") == 1 ? 0 : 1);
+            return both.get(standing.get()).metric("archive.standby") == 1;
+        });
+        both.get(1 - standing.get()).close();
+        us.call("last", "PUT /v1/me/likes/p0");
+
+        awaitArchived(us);
+        assertThat(first).isNotEmpty();
+        patiently().untilAsserted(() -> assertThat(target.list("exports")).doesNotContainAnyElementsOf(first));
+    }
+
+    @Test
+    void anExportThatIsNotCompleteDoesNotCount() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.ok("import", file("post,user\np0,ann\np1,ann\np2,ann\np3,ann\n"));
+        Schedule eager = new Schedule(Duration.ZERO, USUAL.exportEvery(), Duration.ZERO);
+        Fault afterOneCommit = (name, done) -> {
+            if (done && name.startsWith("commits")) {
+                throw new Killed();
+            }
+        };
+        runUntilEnded(new RunningArchiver(target, eager, Clock.systemUTC(), afterOneCommit, us));
+        assertThat(target.list("exports")).hasSize(1);
+        assertThat(rebuild(us, "--dry-run").err()).contains("has no complete export");
+
+        catchUp(us);
+        Set<DumpLine> complete = archived(Optional.empty());
+        us.ok("import", file("post,user\np0,bob\np1,bob\np2,bob\np3,bob\n"));
+        Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
+        runUntilEnded(new RunningArchiver(target, eager, tomorrow, afterOneCommit, us));
+
+        assertThat(newest().files()).singleElement().matches(Archive.Part::isExport);
+        assertThat(archived(Optional.empty())).isEqualTo(complete).hasSize(4);
+    }
+
+    @Test
+    void aMissingOrDamagedFileStopsTheImportAndAnEarlierTimeStillWorks() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        us.call("bob", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        Commit withBob = newest();
+        us.call("cy", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        Forum rebuilt = start(Forum.config("new", "eu", dir.resolve("eu")));
+        Path bob = Path.of(place, withBob.files().get(0).name());
+        Path cy = Path.of(place, newest().files().get(0).name());
+        Path commit = Path.of(place, "commits", "%012d.json.gz".formatted(withBob.number()));
+        byte[] commitBytes = Files.readAllBytes(commit);
+
+        Files.delete(commit);
+        assertThat(refusal(rebuilt)).contains(commit.getFileName() + " is missing");
+        byte[] flipped = commitBytes.clone();
+        flipped[flipped.length - 6] ^= 1;
+        Files.write(commit, flipped);
+        assertThat(refusal(rebuilt)).contains(commit.getFileName() + " is damaged");
+        Files.write(commit, commitBytes);
+        // A sound file, but not the one that the commit lists.
+        Files.write(cy, Files.readAllBytes(bob));
+        assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is damaged");
+        Files.delete(cy);
+        String until = JsonText.time(withBob.at());
+        assertThat(refusal(rebuilt)).contains(cy.getFileName() + " is missing", "--until " + until);
+        assertThat(rebuilt.ok("export").lines()).hasSize(1);
+
+        assertThat(rebuild(rebuilt, "--until", until).exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(rebuilt.ok("export").out()).contains("ann", "bob").doesNotContain("cy");
+    }
+
+    private String refusal(Forum forum) {
+        CommandRun run = rebuild(forum);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+        return run.err();
+    }
+
+    @Test
+    void anEmptyClusterWithTheOldNameCannotReplaceTheArchive() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        stop(us);
+        Commit before = newest();
+        Forum empty = start(Forum.config("old", "us", dir.resolve("new disk")));
+
+        RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, empty);
+        try {
+            patiently().until(() -> archiver.hasEnded() || !newest().equals(before));
+        } finally {
+            assertThatThrownBy(archiver::close).hasMessageContaining("the archive of another cluster");
+        }
+        assertThat(newest()).isEqualTo(before);
+    }
+
+    @Test
+    void aForgottenUserLeavesTheFilesAfterAnExportAndTheRetention() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us"))
+                .with("tap-age-limit", "0ms")
+                .with("purge-every", "20ms")
+                .with("max-clock-drift", "10ms"));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        us.call("bob", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        Instant before = newest().at();
+        us.ok("forget", "--user", "bob", "--yes");
+        patiently()
+                .until(() -> IntStream.range(0, 2)
+                        .noneMatch(shard -> us.node().reads().registersOf(shard, Optional.empty(), 100).stream()
+                                .anyMatch(row -> row.key().member().equals("bob"))));
+        catchUp(us);
+        assertThat(archived(Optional.empty())).noneMatch(line -> line.user().equals("bob"));
+
+        exportAfter(us, 1);
+        exportAfter(us, 6);
+        assertThat(archived(Optional.of(before))).anyMatch(line -> line.user().equals("bob"));
+
+        exportAfter(us, 9);
+        assertThat(allFiles()).contains("ann").doesNotContain("bob");
+        assertThat(archived(Optional.of(before.plus(Duration.ofDays(2))))).hasSize(2);
+    }
+
+    private void exportAfter(Forum node, int days) throws IOException {
+        long before = newest().exportFirst();
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(days));
+        try (RunningArchiver archiver = new RunningArchiver(target, USUAL, later, Fault.NONE, node)) {
+            patiently().until(() -> archiver.hasEnded() || newest().exportFirst() > before);
+        }
+    }
+
+    private String allFiles() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String folder : List.of("exports", "changes")) {
+            for (String name : target.list(folder)) {
+                try (var in = new GZIPInputStream(Files.newInputStream(Path.of(place, name)))) {
+                    text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+                }
+            }
+        }
+        return text.toString();
+    }
+
+    @Test
+    void theArchiverWaitsForATargetThatFailsAndItsMetricsSaySo() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        AtomicBoolean down = new AtomicBoolean(true);
+        Set<String> tried = ConcurrentHashMap.newKeySet();
+        // After the outage, the first answer about each file is lost.
+        Fault failing = (name, done) -> {
+            if (name.equals("delete") || (name.contains("/") && (down.get() || (done && tried.add(name))))) {
+                throw new IOException("no answer");
+            }
+        };
+        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(2));
+        RunningArchiver archiver = closing(new RunningArchiver(target, forgetful, later, failing, us));
+        patiently().until(() -> archiver.metric("archive.flush.overdue.seconds") > 0);
+        assertThat(archiver.metric("archive.export.overdue.seconds")).isGreaterThanOrEqualTo(86_400);
+        assertThat(archiver.metric("archive.failures")).isPositive();
+
+        down.set(false);
+        patiently().until(() -> archiver.metric("archive.retention.failed") == 1);
+        us.call("bob", "PUT /v1/me/likes/p0");
+
+        awaitArchived(us);
+        assertThat(archiver.metric("archive.export.overdue.seconds")).isZero();
+        assertThat(archiver.metric("consumer.exports")).isEqualTo(1);
+        assertThat(archiver.metric("archive.files")).isPositive();
+    }
+
+    @Test
+    void aWrongPlaceEndsTheCommandsAtOnce() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+
+        assertThat(us.run("archive", "--to", file("")).err()).contains("cannot use the archive");
+        assertThat(us.run("archive", "--to", "gs://cold").err()).contains("expected: a directory, or s3://");
+        assertThat(us.run("import", dir.toString()).err()).contains("has no file likewise-archive");
+        assertThat(us.run("import", file(""), "--until", "2026-01-01").err()).contains("only for an archive");
+    }
+
+    /** An alert on a misspelt metric would never fire. */
+    @Test
+    void thePageAndTheAlertsNameTheMetricsOfTheArchiver() throws IOException {
+        PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        Follower follower = new Follower(List.of(), () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+        Archiver archiver = new Archiver(new Archive(target), USUAL, follower, Clock.systemUTC(), Time.SYSTEM, meters);
+
+        Set<String> shown = metricsIn(meters.scrape());
+
+        assertThat(archiver.wantsEverything()).isTrue();
+        assertThat(metricsIn(Files.readString(Path.of("../docs/cold-storage.md"))))
+                .isEqualTo(shown);
+        assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/archive.yml"))))
+                .hasSize(3)
+                .isSubsetOf(shown);
+    }
+
+    private static Set<String> metricsIn(String text) {
+        return Pattern.compile("likewise_archive_\\w+")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
+    }
+
+    private void catchUp(Forum node) {
+        try (RunningArchiver archiver = new RunningArchiver(target, USUAL, Clock.systemUTC(), Fault.NONE, node)) {
+            awaitArchived(node);
+            assertThat(archiver.hasEnded()).isFalse();
+        }
+    }
+
+    /** Waits until the archive gives the lines of the node's own export. */
+    private void awaitArchived(Forum node) {
+        patiently()
+                .ignoreExceptionsMatching(e -> e.getMessage().matches(".*has no (complete export|file).*"))
+                .untilAsserted(
+                        () -> assertThat(archived(Optional.empty())).containsExactlyInAnyOrderElementsOf(node.lines()));
+    }
+
+    private Set<DumpLine> archived(Optional<Instant> until) throws IOException {
+        Set<DumpLine> lines = new HashSet<>();
+        try (Rebuild rebuild = Rebuild.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
+            rebuild.read(place, access(), until, note -> {}, progress -> {});
+            rebuild.writeTo(lines::add);
+        }
+        return lines;
+    }
+
+    private Commit newest() throws IOException {
+        return new Archive(target).newest();
+    }
+
+    private CommandRun rebuild(Forum forum, String... more) {
+        List<String> line = new ArrayList<>(
+                List.of(place, "--scratch", dir.resolve("scratch").toString()));
+        line.addAll(options);
+        line.addAll(List.of(more));
+        return forum.run("import", line.toArray(String[]::new));
+    }
+
+    private static void runUntilEnded(RunningArchiver archiver) {
+        try (archiver) {
+            patiently().until(archiver::hasEnded);
+        }
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(Duration.ofSeconds(Long.getLong("patience", 120)))
+                .pollInterval(Duration.ofMillis(10))
+                .pollInSameThread();
+    }
+
+    private Forum start(NodeConfig config) {
+        return closing(new Forum(config));
+    }
+
+    private void stop(Forum forum) {
+        open.remove(forum);
+        forum.close();
+    }
+
+    private <T extends AutoCloseable> T closing(T thing) {
+        open.push(thing);
+        return thing;
+    }
+
+    private String file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(dir, "dump", ""), text).toString();
+    }
+}

@@ -1,0 +1,119 @@
+package dev.likewise.cli.consumer.archive;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.Follower;
+import dev.likewise.cli.consumer.archive.Archiver.Schedule;
+import dev.likewise.cli.local.Forum;
+import dev.likewise.cli.shell.Time;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** An archiver on a thread of its own. A test can put a fault before and after each of its writes. */
+final class RunningArchiver implements AutoCloseable {
+    /** Ends the archiver as a kill does: it writes nothing more. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    interface Fault {
+        Fault NONE = (name, done) -> {};
+
+        /** @param name of the file; {@code delete} for a deletion */
+        void at(String name, boolean done) throws IOException;
+    }
+
+    /** Pauses are a tenth as long, so that the tests are quick. */
+    private static final Time HASTY = new Time() {
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public void pause(Duration duration) {
+            Time.SYSTEM.pause(duration.dividedBy(10));
+        }
+    };
+
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final Follower follower;
+    private final CompletableFuture<Void> running;
+
+    RunningArchiver(Target target, Schedule schedule, Clock clock, Fault fault, Forum node) {
+        NodeClient client = new NodeClient(URI.create(node.url()), Duration.ofSeconds(30), line -> {});
+        follower = new Follower(List.of(client), () -> Who.ANONYMOUS, HASTY, meters);
+        Archiver archiver =
+                new Archiver(new Archive(new Faulty(target, fault)), schedule, follower, clock, HASTY, meters);
+        running = CompletableFuture.runAsync(
+                () -> {
+                    try (client) {
+                        archiver.run();
+                    } catch (Killed e) {
+                        // The test wanted this.
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                task -> new Thread(task, "archiver").start());
+    }
+
+    boolean hasEnded() {
+        return running.isDone();
+    }
+
+    /** The value of a counter or a gauge, by its name after {@code likewise.}. */
+    double metric(String name) {
+        return meters.get("likewise." + name)
+                .meter()
+                .measure()
+                .iterator()
+                .next()
+                .getValue();
+    }
+
+    /** Stops as Ctrl-C does, and throws what has ended the archiver. */
+    @Override
+    public void close() {
+        follower.stop();
+        running.join();
+    }
+
+    private record Faulty(Target real, Fault fault) implements Target {
+        @Override
+        public boolean create(String name, byte[] bytes) throws IOException {
+            fault.at(name, false);
+            boolean created = real.create(name, bytes);
+            fault.at(name, true);
+            return created;
+        }
+
+        @Override
+        public Optional<byte[]> read(String name) throws IOException {
+            return real.read(name);
+        }
+
+        @Override
+        public List<String> list(String folder) throws IOException {
+            return real.list(folder);
+        }
+
+        @Override
+        public void delete(List<String> names) throws IOException {
+            fault.at("delete", false);
+            real.delete(names);
+            fault.at("delete", true);
+        }
+
+        @Override
+        public void close() {}
+    }
+}

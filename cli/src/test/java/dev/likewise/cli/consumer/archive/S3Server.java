@@ -1,0 +1,89 @@
+package dev.likewise.cli.consumer.archive;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** MinIO in a process of its own, with the bucket {@code cold}. Meanwhile the AWS SDK of this JVM has its credentials. */
+final class S3Server implements AutoCloseable {
+    private static final String USER = "tester";
+    private static final String SECRET = "only-for-tests";
+    static final Map<String, String> CREDENTIALS = Map.of("AWS_ACCESS_KEY_ID", USER, "AWS_SECRET_ACCESS_KEY", SECRET);
+
+    private final Process process;
+    private final URI endpoint;
+
+    /** Skips the test if {@code minio} is not installed. */
+    S3Server(Path dir) throws IOException {
+        Optional<Path> minio = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(folder -> Path.of(folder, "minio"))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(minio.isPresent(), "needs minio");
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
+        }
+        Files.createDirectories(dir);
+        ProcessBuilder builder = new ProcessBuilder(
+                        minio.get().toString(),
+                        "server",
+                        "--quiet",
+                        "--address",
+                        endpoint.getAuthority(),
+                        dir + "/data")
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("log").toFile());
+        builder.environment()
+                .putAll(Map.of(
+                        "HOME",
+                        dir.toString(),
+                        "MINIO_ROOT_USER",
+                        USER,
+                        "MINIO_ROOT_PASSWORD",
+                        SECRET,
+                        "MINIO_UPDATE",
+                        "off",
+                        "MINIO_BROWSER",
+                        "off"));
+        process = builder.start();
+        System.setProperty("aws.accessKeyId", USER);
+        System.setProperty("aws.secretAccessKey", SECRET);
+        try (S3Client client = S3Client.builder()
+                .endpointOverride(endpoint)
+                .region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .build()) {
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(client::listBuckets);
+            client.createBucket(bucket -> bucket.bucket("cold"));
+        } catch (RuntimeException e) {
+            close();
+            throw new AssertionError("minio did not start: " + Files.readString(dir.resolve("log")), e);
+        }
+    }
+
+    /** The options with which a command reaches this server. */
+    List<String> options() {
+        return List.of("--s3-endpoint", endpoint.toString(), "--s3-region", "us-east-1", "--s3-path-style");
+    }
+
+    @Override
+    public void close() {
+        System.clearProperty("aws.accessKeyId");
+        System.clearProperty("aws.secretAccessKey");
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,59 @@
+# Run by AlertsTest, or: promtool test rules archive.yml
+rule_files:
+  - ../rules/archive.yml
+evaluation_interval: 1h
+tests:
+  - name: the archiver a-1 cannot write its changes
+    interval: 1h
+    input_series:
+      - series: 'likewise_archive_flush_overdue_seconds{instance="a-1"}'
+        values: '0 0+3600x9'
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: LikewiseArchiveStalled
+      - eval_time: 2h
+        alertname: LikewiseArchiveStalled
+        exp_alerts:
+          - exp_labels:
+              instance: 'a-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'the archiver a-1 cannot write its changes'
+              description: The changes wait in the logs of the nodes. Repair the directory or the bucket.
+              runbook_url: docs/operations.md#likewisearchivestalled
+  - name: the archive of a-1 lacks a fresh export
+    interval: 1h
+    input_series:
+      - series: 'likewise_archive_export_overdue_seconds{instance="a-1"}'
+        values: '0+3600x9'
+    alert_rule_test:
+      - eval_time: 6h
+        alertname: LikewiseArchiveExportOverdue
+      - eval_time: 7h
+        alertname: LikewiseArchiveExportOverdue
+        exp_alerts:
+          - exp_labels:
+              instance: 'a-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'the archive of a-1 lacks a fresh export'
+              description: Old files stay, with the names of forgotten users. Find out why exports do not end.
+              runbook_url: docs/operations.md#likewisearchiveexportoverdue
+  - name: the archiver a-1 cannot delete old files
+    interval: 1h
+    input_series:
+      - series: 'likewise_archive_retention_failed{instance="a-1"}'
+        values: '0 1x9'
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: LikewiseArchiveRetentionFails
+      - eval_time: 3h
+        alertname: LikewiseArchiveRetentionFails
+        exp_alerts:
+          - exp_labels:
+              instance: 'a-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'the archiver a-1 cannot delete old files'
+              description: The archive grows, and forgotten names stay in it. Allow the archiver to delete files.
+              runbook_url: docs/operations.md#likewisearchiveretentionfails

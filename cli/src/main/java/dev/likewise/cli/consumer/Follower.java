@@ -37,6 +37,7 @@ public final class Follower {
     private List<String> replicas = List.of();
     private boolean hasRead;
     private boolean isFailing;
+    private boolean isCaughtUp;
     private volatile boolean stopped;
     private volatile boolean running;
     private volatile boolean exporting;
@@ -101,6 +102,11 @@ public final class Follower {
         return replicas;
     }
 
+    /** For {@link FeedConsumer#idle}: true if the consumer has all changes, false if no node answers. */
+    public boolean isCaughtUp() {
+        return isCaughtUp;
+    }
+
     /** Reads one page. Returns false if the consumer needs an export. */
     private boolean follow(FeedConsumer consumer, String cursor) {
         Optional<ChangesPage> read = ask(consumer, node -> node.changes(who.get(), cursor, consumer.wantsEverything()));
@@ -114,7 +120,12 @@ public final class Follower {
         }
         if (!page.more()) {
             caughtUpNanos = time.nanos();
-            rest(consumer);
+            isCaughtUp = true;
+            try {
+                rest(consumer);
+            } finally {
+                isCaughtUp = false;
+            }
         }
         return true;
     }

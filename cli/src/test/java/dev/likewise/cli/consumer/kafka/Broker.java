@@ -139,7 +139,7 @@ public final class Broker implements AutoCloseable {
     }
 
     /** A port below those that the system gives to clients, so that none takes it while the broker is dead. */
-    static int freePort() {
+    public static int freePort() {
         for (int attempt = 1; ; attempt++) {
             int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -1,0 +1,109 @@
+package dev.likewise.cli.consumer.notify;
+
+import dev.likewise.node.json.JsonText.Omit;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One revision of a message, as receivers get it. A higher revision replaces all lower ones.
+ *
+ * @param deliveryId the same whenever this revision is sent again
+ * @param post empty for a sum
+ * @param likes empty if the recipient wants to see no counts
+ * @param names some of the likers, the newest first
+ * @param quiet whether this revision has no new liker, so that a phone should not ring
+ * @param withdrawn whether all likes of the message were taken back
+ */
+record Notification(
+        Type type,
+        String deliveryId,
+        String messageId,
+        int revision,
+        Instant timestamp,
+        String recipient,
+        @Omit String post,
+        @Omit Optional<Long> likes,
+        List<String> names,
+        boolean quiet,
+        boolean withdrawn,
+        String text) {
+
+    enum Type {
+        /** New likes of one post. */
+        LIKES,
+        /** New likes of any posts of the recipient, without names. */
+        SUM,
+        /** A post has reached a round count. */
+        MILESTONE
+    }
+
+    static Notification milestone(String id, Instant time, String recipient, String post, long likes) {
+        String text = "Your post has reached " + counted(likes, "like", "likes");
+        return new Notification(
+                Type.MILESTONE,
+                id + "-1",
+                id,
+                1,
+                time,
+                recipient,
+                post,
+                Optional.of(likes),
+                List.of(),
+                false,
+                false,
+                text);
+    }
+
+    /** The next revision of an open message. */
+    static Notification next(Row.Message message, Instant time, List<String> names, boolean showsCount) {
+        boolean isSum = message.post.isEmpty();
+        int revision = message.revision + 1;
+        String text = message.likes == 0
+                ? ""
+                : isSum ? sumText(message.likes, showsCount) : likesText(message.likes, names, showsCount);
+        return new Notification(
+                isSum ? Type.SUM : Type.LIKES,
+                message.id + "-" + revision,
+                message.id,
+                revision,
+                time,
+                message.recipient,
+                message.post,
+                showsCount ? Optional.of(message.likes) : Optional.empty(),
+                names,
+                message.unsentLikers == 0,
+                message.likes == 0,
+                text);
+    }
+
+    /** Two revisions with the same content look the same to the recipient. */
+    String content() {
+        return text + "\n" + String.join("\n", names);
+    }
+
+    private static String sumText(long likes, boolean showsCount) {
+        return "Your posts got " + (showsCount ? counted(likes, "more like", "more likes") : "more likes");
+    }
+
+    private static String likesText(long likes, List<String> names, boolean showsCount) {
+        List<String> who = new ArrayList<>();
+        if (names.isEmpty()) {
+            who.add(likes == 1 ? "Somebody" : showsCount ? counted(likes, "person", "people") : "People");
+        } else {
+            who.add(names.get(0));
+            if (likes == 2 && names.size() == 2) {
+                who.add(names.get(1));
+            } else if (likes > 1) {
+                who.add(showsCount ? counted(likes - 1, "other", "others") : "others");
+            }
+        }
+        return String.join(" and ", who) + " liked your post";
+    }
+
+    private static String counted(long number, String one, String many) {
+        return String.format(Locale.ROOT, "%,d %s", number, number == 1 ? one : many);
+    }
+}

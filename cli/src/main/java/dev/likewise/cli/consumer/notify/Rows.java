@@ -1,0 +1,221 @@
+package dev.likewise.cli.consumer.notify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.likewise.cli.consumer.Ledger;
+import dev.likewise.cli.consumer.notify.Row.Like;
+import dev.likewise.cli.consumer.notify.Row.Message;
+import dev.likewise.cli.consumer.notify.Row.Milestone;
+import dev.likewise.cli.consumer.notify.Row.Own;
+import dev.likewise.cli.consumer.notify.Row.Recipient;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The rows that one batch works with. The rules change them in memory, and {@link #store} writes each one once. So a
+ * thousand likes of one post cost one write of its message. Each row that is due at some time has a timer, a key that
+ * sorts by this time.
+ */
+final class Rows {
+    // The first byte of a key. Ids have no control characters, so a zero byte divides them. The outbox has 'n' and 'q'.
+    private static final char LIKE = 'l';
+    private static final char MESSAGE = 'm';
+    private static final char RECIPIENT = 'r';
+    private static final char MILESTONE = 's';
+    private static final char OWN = 'o';
+    private static final byte TIMER = 't';
+
+    private static final int TIMERS_A_SCAN = 256;
+
+    /** A row, and what the batch has of it. */
+    private static final class Slot {
+        /** Null if there is no such row now. */
+        Row row;
+        /** Null if the batch has no such row. */
+        byte[] stored;
+
+        long timerMillis = Row.NEVER;
+    }
+
+    private final Ledger.Batch batch;
+    private final Map<String, Slot> slots = new HashMap<>();
+    private final IdentityHashMap<Row, Slot> slotOfRow = new IdentityHashMap<>();
+    private long timersFromMillis;
+
+    /** @param timersFromMillis no timer is earlier; a search from 0 would pass all deleted timers again */
+    Rows(Ledger.Batch batch, long timersFromMillis) {
+        this.batch = batch;
+        this.timersFromMillis = timersFromMillis;
+    }
+
+    // These make a row if there is none.
+
+    Own own() {
+        return (Own) row(String.valueOf(OWN));
+    }
+
+    Like like(String post, String user) {
+        Like like = (Like) row(LIKE + post + '\0' + user);
+        like.post = post;
+        like.user = user;
+        return like;
+    }
+
+    Message message(String recipient, String post) {
+        Message message = (Message) row(MESSAGE + recipient + '\0' + post);
+        message.recipient = recipient;
+        message.post = post;
+        return message;
+    }
+
+    Recipient recipient(String author) {
+        return (Recipient) row(RECIPIENT + author);
+    }
+
+    Milestone milestone(String post) {
+        Milestone milestone = (Milestone) row(MILESTONE + post);
+        milestone.post = post;
+        return milestone;
+    }
+
+    /** Null if no such message is open. */
+    Message findMessage(String recipient, String post) {
+        return (Message) slot(MESSAGE + recipient + '\0' + post).row;
+    }
+
+    void delete(Row row) {
+        slotOfRow.remove(row).row = null;
+    }
+
+    /**
+     * Hands over the rows whose time has come, the earliest first. A row that becomes due meanwhile waits for the next
+     * batch.
+     *
+     * @param limit the most timers to look at
+     * @param mayGoOn is asked before each row
+     */
+    void takeDue(long nowMillis, int limit, BooleanSupplier mayGoOn, Consumer<Row> rules) {
+        byte[] from = timer(timersFromMillis, "");
+        for (int taken = 0; taken < limit; taken += TIMERS_A_SCAN) {
+            List<Ledger.Entry> timers = batch.scan(new byte[] {TIMER}, from, TIMERS_A_SCAN);
+            for (Ledger.Entry timer : timers) {
+                from = timer.key();
+                long dueMillis = ByteBuffer.wrap(from).getLong(1);
+                timersFromMillis = dueMillis;
+                if (dueMillis > nowMillis || !mayGoOn.getAsBoolean()) {
+                    return;
+                }
+                Slot slot = slot(new String(from, 1 + Long.BYTES, from.length - 1 - Long.BYTES, UTF_8));
+                batch.delete(from);
+                slot.timerMillis = Row.NEVER;
+                if (slot.row != null && slot.row.dueMillis == dueMillis) {
+                    rules.accept(slot.row);
+                }
+            }
+            if (timers.size() < TIMERS_A_SCAN) {
+                timersFromMillis = nowMillis;
+                return;
+            }
+        }
+    }
+
+    /**
+     * Writes what has changed into the batch.
+     *
+     * @return the {@code timersFromMillis} of the next batch
+     */
+    long store() {
+        slots.forEach((key, slot) -> {
+            byte[] value = slot.row == null ? null : bytes(slot.row);
+            if (value == null && slot.stored != null) {
+                batch.delete(key.getBytes(UTF_8));
+            } else if (!Arrays.equals(value, slot.stored)) {
+                batch.put(key.getBytes(UTF_8), value);
+            }
+            long dueMillis = slot.row == null ? Row.NEVER : slot.row.dueMillis;
+            if (dueMillis != slot.timerMillis && slot.timerMillis != Row.NEVER) {
+                batch.delete(timer(slot.timerMillis, key));
+            }
+            if (dueMillis != slot.timerMillis && dueMillis != Row.NEVER) {
+                batch.put(timer(dueMillis, key), new byte[0]);
+                timersFromMillis = Math.min(timersFromMillis, dueMillis);
+            }
+        });
+        return timersFromMillis;
+    }
+
+    private Row row(String key) {
+        Slot slot = slot(key);
+        if (slot.row == null) {
+            slot.row = empty(key);
+            slotOfRow.put(slot.row, slot);
+        }
+        return slot.row;
+    }
+
+    private Slot slot(String key) {
+        return slots.computeIfAbsent(key, this::load);
+    }
+
+    private Slot load(String key) {
+        Slot slot = new Slot();
+        slot.stored = batch.get(key.getBytes(UTF_8));
+        if (slot.stored != null) {
+            slot.row = empty(key);
+            try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(slot.stored))) {
+                slot.row.dueMillis = in.readLong();
+                slot.row.read(in);
+            } catch (IOException e) {
+                throw new Failure(ExitCode.BUG, "--data: a row cannot be read (" + e.getMessage() + ")", e);
+            }
+            slot.timerMillis = slot.row.dueMillis;
+            slotOfRow.put(slot.row, slot);
+        }
+        return slot;
+    }
+
+    private static Row empty(String key) {
+        return switch (key.charAt(0)) {
+            case LIKE -> new Like();
+            case MESSAGE -> new Message();
+            case RECIPIENT -> new Recipient();
+            case MILESTONE -> new Milestone();
+            case OWN -> new Own();
+            default -> throw new IllegalStateException("no row begins with " + key.charAt(0));
+        };
+    }
+
+    private static byte[] bytes(Row row) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeLong(row.dueMillis);
+            row.write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static byte[] timer(long dueMillis, String key) {
+        byte[] row = key.getBytes(UTF_8);
+        return ByteBuffer.allocate(1 + Long.BYTES + row.length)
+                .put(TIMER)
+                .putLong(dueMillis)
+                .put(row)
+                .array();
+    }
+}

@@ -1,0 +1,161 @@
+package dev.likewise.cli.consumer.notify;
+
+import static dev.likewise.cli.consumer.notify.Reports.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.Main;
+import dev.likewise.cli.RunningCommand;
+import dev.likewise.cli.client.HttpAnswer;
+import dev.likewise.cli.client.HttpCall;
+import dev.likewise.cli.client.HttpPool;
+import dev.likewise.cli.consumer.kafka.Broker;
+import dev.likewise.cli.consumer.kafka.JavaProcess;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.node.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The command in a process of its own, with real nodes and a real receiver. */
+class NotifyCommandTest {
+    @TempDir
+    Path dir;
+
+    /** Starts the command, and waits for the end of its first export. */
+    static JavaProcess start(Path dir, String options) {
+        String line = "notify --data " + dir.resolve("data") + " " + options;
+        JavaProcess notify =
+                new JavaProcess(dir.resolve("notify.log"), Map.of(), Main.class.getName(), line.split(" "));
+        awaitThat(notify, () -> notify.log().contains("The export is complete"));
+        return notify;
+    }
+
+    static void awaitThat(JavaProcess notify, Callable<Boolean> condition) {
+        await().atMost(PATIENCE).failFast(notify::checkAlive).until(condition);
+    }
+
+    static void run(String line) {
+        CommandRun run = CommandRun.withNodes(line.split(" "));
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+    }
+
+    static void setAuthor(String url, String post, String author) throws IOException {
+        send(
+                url,
+                HttpCall.of("PUT", "v1", "posts", post, "settings")
+                        .withJson("{\"author\":\"" + author + "\",\"hide_count\":false}"));
+    }
+
+    private static String send(String url, HttpCall call) throws IOException {
+        try (HttpPool pool = new HttpPool(URI.create(url))) {
+            HttpAnswer answer = pool.send(call, PATIENCE);
+            String body = new String(answer.body(), UTF_8);
+            assertThat(answer.isSuccess()).as(body).isTrue();
+            return body;
+        }
+    }
+
+    private static Set<String> metricsIn(String text) {
+        return Pattern.compile("likewise_notify_\\w+")
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void aLikeThatTwoRegionsCountedInACutNotifiesOnceAndAKillLosesNothing() throws IOException {
+        try (RunningCommand dev =
+                        new RunningCommand("dev", "--port", "0", "--regions", "us,eu", "--quiet-start", "--json");
+                Receiver receiver = new Receiver()) {
+            List<JsonObject> nodes = dev.json().list("nodes");
+            String us = nodes.get(0).text("http");
+            String eu = nodes.get(1).text("http");
+            String euAdmin = nodes.get(1).text("admin");
+            String converged = "wait --converged --timeout 10h --admin " + euAdmin + " --admin "
+                    + nodes.get(0).text("admin");
+            String options = "--url " + us + " --hold 300ms --update-after 1ms --webhook " + receiver.url()
+                    + " --secret-file " + Files.writeString(dir.resolve("secret"), Receiver.SECRET)
+                    + " --off-file " + Files.writeString(dir.resolve("off"), "zoe\n");
+            setAuthor(us, "p1", "ann");
+            setAuthor(us, "p2", "zoe");
+            send(us, HttpCall.of("PUT", "v1", "me", "blocked", "mallory").withHeader("X-User-Id", "ann"));
+            run("like p1 --user early --url " + us);
+            run(converged);
+
+            try (JavaProcess notify = start(dir, options)) {
+                run("link us --cut --admin " + euAdmin);
+                run("like p1 --user alice --url " + us);
+                awaitThat(notify, () -> !receiver.taken.isEmpty());
+                run("like p1 --user alice --url " + eu);
+                run("like p1 --user mallory --url " + eu);
+                run("like p2 --user alice --url " + eu);
+                run("link us --heal --admin " + euAdmin);
+                run(converged);
+
+                // Bob's like comes after the second one of Alice, so its message shows what that one has made.
+                receiver.status = call -> call.id().endsWith("-1") ? 204 : 503;
+                run("like p1 --user bob --url " + us);
+                awaitThat(
+                        notify,
+                        () -> receiver.calls.stream()
+                                .anyMatch(call -> call.body().contains("bob")));
+            }
+            receiver.status = call -> 204;
+            String metrics = "127.0.0.1:" + Broker.freePort();
+            try (JavaProcess notify = start(dir, options + " --metrics " + metrics)) {
+                awaitThat(notify, () -> receiver.taken.toString().contains("bob"));
+                Set<String> shown = metricsIn(send("http://" + metrics, HttpCall.of("GET", "metrics")));
+                assertThat(metricsIn(Files.readString(Path.of("../docs/notifications.md"))))
+                        .isEqualTo(shown);
+                assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/notify.yml"))))
+                        .isNotEmpty()
+                        .isSubsetOf(shown);
+                assertThat(notify.log()).contains("the receiver answers 503").doesNotContain("alice", "team=");
+            }
+
+            assertThat(receiver.calls.stream().map(Receiver.Call::body).distinct())
+                    .hasSize(2);
+            assertThat(receiver.taken.stream()
+                            .map(message -> message.number("revision") + " " + message.text("text"))
+                            .distinct())
+                    .containsExactly("1 alice liked your post", "2 bob and alice liked your post");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--hold 1s|messages have no way out: give --webhook, --bootstrap, or both",
+                "--webhook http://127.0.0.1:9|--webhook and --secret-file belong together",
+                "--webhook ftp://127.0.0.1 --secret-file none|--webhook: not usable",
+                "--webhook http://127.0.0.1:9 --secret-file none|--secret-file: cannot read none (no such file)",
+                "--off-file none|--off-file: cannot use none (no such file)",
+                "--limit 1|--limit: 1 (expected: 2 to 1000)",
+                "--hold 2h|--hold: 7200s (expected: at most 1h)",
+                "--first-milestone 0|--first-milestone: 0 (expected: at least 2)"
+            })
+    void wrongUseEndsItBeforeItMakesItsDirectory(String options, String sentence) {
+        CommandRun run = CommandRun.of(("notify --data " + dir.resolve("data") + " " + options).split(" "));
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains(sentence);
+        assertThat(dir.resolve("data")).doesNotExist();
+    }
+}

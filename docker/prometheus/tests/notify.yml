@@ -1,0 +1,75 @@
+# Run by AlertsTest, or: promtool test rules notify.yml
+rule_files:
+  - ../rules/notify.yml
+evaluation_interval: 1m
+tests:
+  - name: the webhook is dead for twenty minutes, while Kafka is only slow
+    interval: 1m
+    input_series:
+      - series: 'likewise_notify_outbox_age_seconds{instance="n-1",way="webhook"}'
+        values: '0+60x20 0x10'
+      - series: 'likewise_notify_outbox_age_seconds{instance="n-1",way="kafka"}'
+        values: '30x30'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: LikewiseNotificationsStuck
+      - eval_time: 10m
+        alertname: LikewiseNotificationsStuck
+        exp_alerts:
+          - exp_labels:
+              instance: 'n-1'
+              way: 'webhook'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'n-1 cannot deliver notifications by webhook'
+              description: "The messages wait on its disk, and are tried again. Its log says why they fail. Repair the receiver."
+              runbook_url: docs/operations.md#likewisenotificationsstuck
+      - eval_time: 25m
+        alertname: LikewiseNotificationsStuck
+  - name: the outbox of the webhook fills, and is emptied
+    interval: 1m
+    input_series:
+      - series: 'likewise_notify_outbox_messages{instance="n-1",way="webhook"}'
+        values: '0+100x10 1000x10 0x10'
+      - series: 'likewise_notify_outbox_limit{instance="n-1",way="webhook"}'
+        values: '1000x32'
+      - series: 'likewise_notify_outbox_messages{instance="n-1",way="kafka"}'
+        values: '5x32'
+      - series: 'likewise_notify_outbox_limit{instance="n-1",way="kafka"}'
+        values: '1000x32'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: LikewiseOutboxNearFull
+      - eval_time: 12m
+        alertname: LikewiseOutboxNearFull
+        exp_alerts:
+          - exp_labels:
+              instance: 'n-1'
+              way: 'webhook'
+              severity: 'critical'
+            exp_annotations:
+              summary: 'the outbox of n-1 for webhook is nearly full'
+              description: "When it is full, no likes are read, and no way out gets new messages. Repair the receiver, or raise --outbox-max."
+              runbook_url: docs/operations.md#likewiseoutboxnearfull
+      - eval_time: 25m
+        alertname: LikewiseOutboxNearFull
+  - name: the off-file is wrong for a minute, and later for ten
+    interval: 1m
+    input_series:
+      - series: 'likewise_notify_off_file_unusable{instance="n-1"}'
+        values: '0 1 1 0 1x10 0x15'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: LikewiseOffFileUnusable
+      - eval_time: 12m
+        alertname: LikewiseOffFileUnusable
+        exp_alerts:
+          - exp_labels:
+              instance: 'n-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'n-1 cannot use its off-file'
+              description: "The last good content holds, so users may get messages that they have switched off since. Correct the file before a restart."
+              runbook_url: docs/operations.md#likewiseofffileunusable
+      - eval_time: 25m
+        alertname: LikewiseOffFileUnusable

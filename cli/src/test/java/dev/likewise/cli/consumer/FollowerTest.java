@@ -198,10 +198,8 @@ class FollowerTest {
     @Test
     void aWrongTokenEndsTheFollowerAtItsStart() throws Exception {
         Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
-        Node us = cluster.start(cluster.config("us")
-                .with("found", "true")
-                .with("jwt-secret-file", secret.toString())
-                .with("auth", "jwt"));
+        Path settings = Files.writeString(dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret);
+        Node us = cluster.start(cluster.config("us").with("found", "true").with("config", settings.toString()));
         try (NodeClient client = client(us);
                 Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> {})) {
             Follower anonymous = new Follower(List.of(client), () -> Who.ANONYMOUS, Time.SYSTEM, meters);

@@ -18,7 +18,6 @@ import dev.likewise.replication.feed.FeedEvent.Topic;
 import dev.likewise.replication.feed.FeedPage;
 import dev.likewise.replication.feed.FeedPosition;
 import dev.likewise.replication.feed.FeedReader;
-import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
@@ -35,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -231,9 +229,7 @@ final class NodeReads implements Reads, EventLog, Receipts {
     @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
         Generation now = recovery.current();
-        Set<ReplicaId> retired = retired();
-        List<ShardView> durable = views.all();
-        T result = now.read(store -> reading.apply(new ClusterReader(shards(store), durable, retired)));
+        T result = now.read(store -> reading.apply(clusterReader(store)));
         List<VersionVector> seen = now.read(store ->
                 shards(store).stream().map(shard -> shard.state().applied()).toList());
         long deadline = System.nanoTime() + SYNC_WAIT.toNanos();
@@ -250,14 +246,11 @@ final class NodeReads implements Reads, EventLog, Receipts {
 
     @Override
     public Set<ReplicaId> retired() {
-        Set<ReplicaId> retired = new TreeSet<>(recovery.members().retired());
-        retired.remove(self);
-        for (int shard = 0; shard < views.size() && !retired.isEmpty(); shard++) {
-            int one = shard;
-            retired.retainAll(
-                    recovery.current().read(store -> store.shard(one).state().derived()));
-        }
-        return retired;
+        return recovery.current().read(store -> clusterReader(store).retired());
+    }
+
+    private ClusterReader clusterReader(EngineStore store) {
+        return new ClusterReader(self, recovery.members(), shards(store), views.all());
     }
 
     @Override

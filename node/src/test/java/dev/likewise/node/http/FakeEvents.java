@@ -1,6 +1,7 @@
 package dev.likewise.node.http;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -28,10 +29,12 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The log of a {@link FakeNode}: a record a tap, durable at once. Safe for all threads. */
 final class FakeEvents implements EventLog {
     private final Runnable beforeReads;
+    private final Supplier<MemberTable> members;
     private final MemoryNodeStore store;
     /** Of retired replicas, those whose columns are derived. */
     final Set<ReplicaId> retired = new TreeSet<>();
@@ -42,7 +45,8 @@ final class FakeEvents implements EventLog {
     /** How often somebody began to read. */
     final AtomicInteger asked = new AtomicInteger();
 
-    FakeEvents(int shards, Runnable beforeReads) {
+    FakeEvents(int shards, Supplier<MemberTable> members, Runnable beforeReads) {
+        this.members = members;
         this.store = MemoryNodeStore.create(shards, MemoryFaults.NONE);
         this.beforeReads = beforeReads;
     }
@@ -122,13 +126,14 @@ final class FakeEvents implements EventLog {
 
     @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
+        beforeReads.run();
         List<ShardView> views = new ArrayList<>();
         for (ShardReader shard : shards()) {
             ShardState state = shard.state();
             views.add(new ShardView(
                     views.size(), state.applied(), state.purged(), state.horizon(), state.clock(), Map.of(), 0));
         }
-        return reading.apply(new ClusterReader(shards(), views, retired()));
+        return reading.apply(new ClusterReader(FakeNode.SELF, members.get(), shards(), views));
     }
 
     @Override

@@ -77,7 +77,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         void await() throws InterruptedException;
     }
 
-    final FakeEvents events = new FakeEvents(SHARDS, this::failIfTold);
+    final FakeEvents events = new FakeEvents(SHARDS, this::members, this::failIfTold);
     private final Map<RegisterKey, Register> registers = new TreeMap<>();
     private final Map<Subject, PnVector> columns = new TreeMap<>();
     private volatile CountWatch watch = CountWatch.NONE;

@@ -5,7 +5,6 @@ import dev.likewise.crdt.SubjectHash;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -58,21 +57,8 @@ public record ClusterPosition(SortedMap<Long, FeedPosition> open, SortedSet<Long
         return new ClusterPosition(earlier, closed, closedDigest);
     }
 
-    /** Whether the node with this end has all records up to this position, and the same closed logs. */
-    public boolean isCoveredBy(ClusterPosition end) {
-        return hasClosedLogsOf(end) && notAfter(end).equals(this);
-    }
-
-    /**
-     * Whether the consumer has read records that no node can have any more: of a log that an older disk has replaced, or
-     * of an earlier cluster with the same name.
-     *
-     * @param own the end of the asked node's own logs
-     */
-    public boolean isOfLostData(ReplicaId self, FeedPosition own, Set<ReplicaId> members) {
-        FeedPosition read = open.get(hash(self));
-        return (read != null && read.isBeyond(own))
-                || (!open.isEmpty() && members.stream().noneMatch(member -> open.containsKey(hash(member))));
+    boolean isOpen(ReplicaId origin) {
+        return open.containsKey(hash(origin));
     }
 
     boolean hasClosedLogsOf(ClusterPosition end) {

@@ -1,6 +1,7 @@
 package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
@@ -38,6 +39,8 @@ public final class ClusterReader {
     /** How many registers one read of an export fetches. */
     private static final int READ_ROWS = 500;
 
+    private final ReplicaId self;
+    private final MemberTable members;
     private final List<ShardReader> shards;
     private final List<ShardView> durable;
     private final SortedSet<ReplicaId> retired;
@@ -45,12 +48,22 @@ public final class ClusterReader {
     /**
      * @param shards the readers of the node's store, by shard number
      * @param durable the published views of these shards; later records are not read
-     * @param retired the retired replicas whose columns all shards have derived
      */
-    public ClusterReader(List<ShardReader> shards, List<ShardView> durable, Set<ReplicaId> retired) {
+    public ClusterReader(ReplicaId self, MemberTable members, List<ShardReader> shards, List<ShardView> durable) {
+        this.self = self;
+        this.members = members;
         this.shards = List.copyOf(shards);
         this.durable = List.copyOf(durable);
-        this.retired = new TreeSet<>(retired);
+        retired = new TreeSet<>(members.retired());
+        retired.remove(self);
+        for (int shard = 0; shard < shards.size() && !retired.isEmpty(); shard++) {
+            retired.retainAll(shards.get(shard).state().derived());
+        }
+    }
+
+    /** The retired replicas whose columns all shards have derived. Counts include what is left of their taps. */
+    public SortedSet<ReplicaId> retired() {
+        return new TreeSet<>(retired);
     }
 
     /**
@@ -123,6 +136,9 @@ public final class ClusterReader {
      *     consumer's export, once its records are read: the consumer may have writes that were lost with that replica.
      */
     public Page page(ClusterPosition after, int limit) {
+        if (isOfLostData(after)) {
+            throw new GoneException("a cursor of data that this node has lost");
+        }
         List<ShardLog> unseen = unseen(after);
         if (!after.hasClosedLogsOf(end()) && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {
             throw new GoneException("a replica was retired, and may have lost changes that were read before");
@@ -159,6 +175,16 @@ public final class ClusterReader {
         return new Page(writes, subjects, at, !byTime.isEmpty());
     }
 
+    /** Whether a position is in an own log that an older disk has replaced, or in an earlier cluster of this name. */
+    private boolean isOfLostData(ClusterPosition after) {
+        boolean isOwnLogOpen = after.isOpen(self);
+        return durable.stream()
+                        .anyMatch(view -> isOwnLogOpen
+                                && after.seq(self, view.shard())
+                                        > view.applied().seq(self))
+                || (!after.open().isEmpty() && members.asMap().keySet().stream().noneMatch(after::isOpen));
+    }
+
     private List<ShardLog> unseen(ClusterPosition after) {
         List<ShardLog> unseen = new ArrayList<>();
         for (ShardView view : durable) {
@@ -187,6 +213,19 @@ public final class ClusterReader {
         return winner.isNever()
                 || (winner.isTombstone()
                         && now.tombstoneSeq() <= after.seq(winner.stamp().replica(), shard));
+    }
+
+    /**
+     * Checks that this node can go on with an export. Else a page could lack a write that no later change brings.
+     *
+     * @param start the {@link #end} of the export's first node
+     * @throws GoneException if this node lacks records up to there, or a replica was retired since
+     */
+    public void requireAllUpTo(ClusterPosition start) {
+        ClusterPosition end = end();
+        if (!start.hasClosedLogsOf(end) || !start.notAfter(end).equals(start)) {
+            throw new GoneException("this node is behind the export's first node, or a replica was retired");
+        }
     }
 
     /**

@@ -31,6 +31,8 @@ final class Counters {
         STOPS("stops"),
         STORE_FAULTS("store faults"),
         CUTS("cuts"),
+        /** Exports that the consumers of the cluster's changes have begun. */
+        EXPORTS("exports"),
         /** Records that any node has applied; own records too. */
         RECORDS("records"),
         /** Records in received frames; repeated records too. */

@@ -6,6 +6,7 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
+import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -129,6 +130,24 @@ enum Mutation {
         @Override
         long feedEnd(SimNode node, int shard) {
             return node.store().shard(shard).state().applied().seq(node.id);
+        }
+    },
+    /** A consumer of the cluster's changes makes no export after a replica is retired. */
+    RETIREMENT_UNTOLD(null, Course.DISASTERS) {
+        @Override
+        MemberTable membersForConsumers(MemberTable right) {
+            MemberTable told = MemberTable.EMPTY;
+            for (ReplicaId active : right.active()) {
+                told = told.with(active, right.get(active));
+            }
+            return told;
+        }
+    },
+    /** A consumer of counts stays ahead of a node whose counts it has taken. */
+    COUNTS_NOT_REPEATED(null) {
+        @Override
+        ClusterPosition afterCounts(ClusterPosition next, ClusterPosition end) {
+            return next;
         }
     },
     WINDOW_IGNORED(null) {
@@ -383,6 +402,16 @@ enum Mutation {
     /** The last own record of a shard that consumers of the change feed see. */
     long feedEnd(SimNode node, int shard) {
         return node.process().view(shard).applied().seq(node.id);
+    }
+
+    /** The members, as consumers of the cluster's changes are told. */
+    MemberTable membersForConsumers(MemberTable right) {
+        return right;
+    }
+
+    /** Where a consumer of counts goes on after a page of a node with this end. */
+    ClusterPosition afterCounts(ClusterPosition next, ClusterPosition end) {
+        return next.notAfter(end);
     }
 
     /** The first inputs of a replica that was made again. */

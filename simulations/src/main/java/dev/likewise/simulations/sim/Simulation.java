@@ -25,6 +25,7 @@ class Simulation {
     private final RestLaws rest;
     private final Seeded joins;
     private final List<FeedConsumer> consumers;
+    final List<ClusterConsumer> followers;
 
     Simulation(Plan plan, Mutation mutation, Seeded random, boolean told) {
         world = new World(plan, mutation, random.split(), told);
@@ -34,6 +35,7 @@ class Simulation {
         joins = random.split();
         consumers =
                 world.nodes.stream().map(node -> new FeedConsumer(world, node)).toList();
+        followers = List.of(new ClusterConsumer(world, false), new ClusterConsumer(world, true));
     }
 
     /**
@@ -47,6 +49,7 @@ class Simulation {
         Seeded reading = joins.split();
         consumers.forEach(consumer -> consumer.start(reading.split()));
         forgetPosts(joins.split());
+        followers.forEach(follower -> follower.start(joins.split()));
         workload.start();
         faults.start();
         runFor(world.plan.safetyMillis());
@@ -128,6 +131,7 @@ class Simulation {
         } while (chores != world.laws.chores());
         rest.check();
         consumers.forEach(FeedConsumer::finish);
+        followers.forEach(ClusterConsumer::finish);
         countEvents();
     }
 
@@ -281,6 +285,7 @@ class Simulation {
             boot();
             bootLater(world.nodes.subList(world.plan.founders(), machines), boots);
             forgetPosts(boots.split());
+            followers.forEach(follower -> follower.start(boots.split()));
             workload.start();
             faults.start();
             world.disasters.start();
@@ -299,6 +304,7 @@ class Simulation {
         void converge() {
             await(laws::isAtRest, BOUND_FACTOR * world.plan.healMillis(laws.commits()));
             laws.checkRest();
+            followers.forEach(ClusterConsumer::finish);
             awaitHomes();
             countEvents();
         }

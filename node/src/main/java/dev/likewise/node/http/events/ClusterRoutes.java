@@ -8,7 +8,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.EventLog;
-import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.JsonBytes;
@@ -105,20 +104,21 @@ public final class ClusterRoutes {
         services.credentials().requireScope(request, of.scope);
         requireData();
         services.respondFromDisk(
-                responder, () -> log.readCluster(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
+                responder, () -> read(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
+    }
+
+    private Response read(Function<ClusterReader, Response> reading) {
+        try {
+            return log.readCluster(reading);
+        } catch (GoneException e) {
+            throw new ProblemException(
+                    ProblemType.EVENTS_GONE,
+                    "after: " + e.getMessage() + "; ask another node, or begin again with GET /v1/export");
+        }
     }
 
     private Response changes(ClusterReader reader, Of of, ClusterPosition after, int limit) {
-        NodeView view = services.view();
-        if (after.isOfLostData(view.self(), log.end(), view.members().asMap().keySet())) {
-            throw gone("a cursor of data that this node has lost; begin again with GET /v1/export");
-        }
-        ClusterReader.Page page;
-        try {
-            page = reader.page(after, limit);
-        } catch (GoneException e) {
-            throw gone(e.getMessage() + "; ask another node, or begin again with GET /v1/export");
-        }
+        ClusterReader.Page page = reader.page(after, limit);
         if (of == Of.COUNTS) {
             // The counts lack the records that this node lacks. So the consumer must meet these records again.
             return lines(counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more());
@@ -144,10 +144,7 @@ public final class ClusterRoutes {
                                 () -> unknown("the Likewise-Cursor of the page before, with the same of, or none")));
         services.credentials().requireScope(request, of.scope);
         requireData();
-        services.pool()
-                .runBulk(
-                        responder,
-                        () -> responder.respond(log.readCluster(reader -> export(reader, of, after, limit))));
+        services.pool().runBulk(responder, () -> responder.respond(read(reader -> export(reader, of, after, limit))));
     }
 
     private Response export(ClusterReader reader, Of of, Optional<ExportPlace> after, int limit) {
@@ -155,11 +152,7 @@ public final class ClusterRoutes {
             throw notReadable("this node merges a snapshot");
         }
         ExportPlace from = after.orElseGet(() -> new ExportPlace(reader.end(), 0, Optional.empty()));
-        // Else this page could lack a write that the changes will not bring either.
-        if (!from.changes().isCoveredBy(reader.end())) {
-            throw gone("this node lacks changes of the export's first node, or a replica was retired; ask the first"
-                    + " node, or begin the export again");
-        }
+        reader.requireAllUpTo(from.changes());
         return of == Of.COUNTS ? exportCounts(reader, from, limit) : exportRegisters(reader, of, from, limit);
     }
 
@@ -273,10 +266,6 @@ public final class ClusterRoutes {
 
     private static ProblemException unknown(String expected) {
         return ProblemException.field(AFTER, "after: not a cursor of this cluster (expected: " + expected + ")");
-    }
-
-    private static ProblemException gone(String why) {
-        return new ProblemException(ProblemType.EVENTS_GONE, "after: " + why);
     }
 
     private static ProblemException notReadable(String why) {

@@ -406,6 +406,107 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/changes:
+    get:
+      operationId: changes
+      tags: [node]
+      summary: The changes of the whole cluster after a cursor.
+      description: |
+        Any node serves the writes of all nodes, and a cursor is valid at every node. Of two lines with one key, keep the
+        one with the larger `version`. A line with a count replaces the count.
+        Needs the scope `events:read` under `auth jwt`, or `archive:read` for `everything`.
+      parameters:
+        - name: of
+          in: query
+          description: |
+            `likes`: the likes of posts. `counts`: one line with the count of each post. `everything`: the registers of
+            all relations, with the texts of comments.
+          schema:
+            type: string
+            enum: [likes, counts, everything]
+            default: likes
+        - name: after
+          in: query
+          description: |
+            The `Likewise-Cursor` of the page before, or of the last page of an export. `0` starts at the very first
+            change, which is the default. `end` gives only future changes.
+          schema:
+            type: string
+        - name: limit
+          in: query
+          description: about the most lines in a page
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 5000
+            default: 5000
+      responses:
+        "200":
+          $ref: "#/components/responses/Changes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "410":
+          $ref: "#/components/responses/ChangesGone"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/export:
+    get:
+      operationId: exportForConsumer
+      tags: [node]
+      summary: All likes or counts, and the cursor from which the changes go on.
+      description: |
+        Read pages until `Likewise-More` is false. The cursor of that page is for `/v1/changes`. The lines replace all
+        that the consumer knew.
+        Needs the scope `events:read` under `auth jwt`, or `archive:read` for `everything`.
+      parameters:
+        - name: of
+          in: query
+          description: |
+            `likes`: the likes of posts. `counts`: one line with the count of each post. `everything`: the registers of
+            all relations, with the texts of comments.
+          schema:
+            type: string
+            enum: [likes, counts, everything]
+            default: likes
+        - name: after
+          in: query
+          description: |
+            The `Likewise-Cursor` of the page before. Leave it out for the first page.
+          schema:
+            type: string
+        - name: limit
+          in: query
+          description: about the most lines in a page
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 5000
+            default: 5000
+      responses:
+        "200":
+          $ref: "#/components/responses/Changes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "410":
+          $ref: "#/components/responses/ChangesGone"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/likes:lookup:
     post:
       operationId: lookup
@@ -2902,6 +3003,38 @@ components:
           schema:
             type: string
             pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
+    Changes:
+      description: One page. It may be empty although more follows.
+      headers:
+        Likewise-Cursor:
+          required: true
+          description: the cursor for the next request
+          schema:
+            type: string
+        Likewise-Replicas:
+          description: only in an export; a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
+          schema:
+            type: string
+        Likewise-More:
+          required: true
+          description: whether there is more to read now
+          schema:
+            type: string
+            enum: ["true", "false"]
+      content:
+        application/x-ndjson:
+          schema:
+            description: lines of JSON; `contentSchema` describes one line
+            type: string
+            contentMediaType: application/x-ndjson
+            contentSchema:
+              $ref: "#/components/schemas/Change"
+    ChangesGone:
+      description: "`events-gone`: this node cannot go on from the cursor. Ask another node, or begin with a new export"
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
     EventsGone:
       description: "`events-gone`: the next events are no longer kept, or this node started over as another replica"
       headers:
@@ -3119,6 +3252,74 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    Change:
+      description: |
+        A like or an unlike has `post`, `user` and `liked`. A register of another relation has `relation`, `subject`,
+        `member` and `present`. With `of=counts`, a line has only `post` and `count`.
+      type: object
+      properties:
+        event_id:
+          description: the same for the same change, at every node; not in an export
+          type: string
+        post:
+          description: the post
+          type: string
+        count:
+          description: the count of the post, also if it is hidden
+          type: integer
+          format: int64
+        user:
+          description: missing in a base count
+          type: string
+        base_count:
+          description: likes whose users nobody knows
+          type: integer
+        liked:
+          description: whether the user likes the post
+          type: boolean
+        reaction_kind:
+          description: the place of the reaction in the setting `reactions`; missing for 0
+          type: integer
+        post_author:
+          description: the author of the post, if this node knows one
+          type: string
+        relation:
+          description: what the register says; see `Relation` in the source
+          type: integer
+        subject:
+          description: the first part of the key
+          type: string
+        member:
+          description: the second part of the key
+          type: string
+        present:
+          description: false for a tombstone
+          type: boolean
+        kind:
+          description: the status of a comment; missing for 0
+          type: integer
+        rank:
+          description: a decimal number; a higher rank wins over a larger version
+          type: string
+        body:
+          description: the bytes of the register, in base64
+          type: string
+        date_us:
+          description: since when the register is present, in microseconds since 1970
+          type: integer
+          format: int64
+        at:
+          description: the time in `version`
+          type: string
+        version:
+          description: the version of the write, as in the answer to a tap; versions compare as texts
+          type: string
+        region:
+          description: the region that took the write
+          type: string
+        shard:
+          description: the shard of the key
+          type: integer
     Event:
       description: |
         One change of this replica's own credit. At rest, the deltas of a post in the feeds of all replicas add up to

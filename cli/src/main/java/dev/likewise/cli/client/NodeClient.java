@@ -197,8 +197,8 @@ public final class NodeClient implements AutoCloseable {
      * @param everything whether to read all relations, not only likes
      */
     public ChangesPage changes(Who who, String after, boolean everything) {
-        HttpCall call = who.call("GET", "v1", "changes").withQuery("after", after);
-        return caller.sendForText(call.withQuery("of", everything ? "everything" : "likes"), ChangesPage::of);
+        return caller.sendForText(
+                ofCluster(who, "changes", everything ? "everything" : "likes", Optional.of(after)), ChangesPage::of);
     }
 
     /**
@@ -207,9 +207,33 @@ public final class NodeClient implements AutoCloseable {
      * @param after the cursor of the page before; empty for the first page
      */
     public ChangesPage export(Who who, Optional<String> after, boolean everything) {
-        HttpCall call = who.call("GET", "v1", "export").withQuery("of", everything ? "everything" : "likes");
+        return caller.sendForText(
+                ofCluster(who, "export", everything ? "everything" : "likes", after), ChangesPage::of);
+    }
+
+    /**
+     * A page of the changes or of an export, as the node wrote it.
+     *
+     * @param route {@code changes} or {@code export}
+     * @param of {@code likes}, {@code counts} or {@code everything}
+     */
+    public EventsPage lines(Who who, String route, String of, Optional<String> after) {
+        return caller.sendForText(ofCluster(who, route, of, after), EventsPage::of);
+    }
+
+    private static HttpCall ofCluster(Who who, String route, String of, Optional<String> after) {
+        HttpCall call = who.call("GET", "v1", route).withQuery("of", of);
         after.ifPresent(at -> call.withQuery("after", at));
-        return caller.sendForText(call, ChangesPage::of);
+        return call;
+    }
+
+    private static String cursor(HttpAnswer answer) {
+        return answer.header("Likewise-Cursor")
+                .orElseThrow(() -> new JsonException("no Likewise-Cursor in an answer with events"));
+    }
+
+    private static boolean hasMore(HttpAnswer answer) {
+        return answer.header("Likewise-More").orElse("").equals("true");
     }
 
     /**
@@ -218,11 +242,10 @@ public final class NodeClient implements AutoCloseable {
      */
     public record ChangesPage(List<Change> changes, String cursor, boolean more, List<String> replicas) {
         private static ChangesPage of(HttpAnswer answer) {
-            EventsPage page = EventsPage.of(answer);
             return new ChangesPage(
                     Change.decode(answer.body()),
-                    page.next(),
-                    page.more(),
+                    NodeClient.cursor(answer),
+                    hasMore(answer),
                     answer.header("Likewise-Replicas")
                             .map(all -> List.of(all.split(",")))
                             .orElse(List.of()));
@@ -239,12 +262,10 @@ public final class NodeClient implements AutoCloseable {
      */
     public record EventsPage(List<String> lines, String next, boolean more, String siblings) {
         private static EventsPage of(HttpAnswer answer) {
-            String next = answer.header("Likewise-Cursor")
-                    .orElseThrow(() -> new JsonException("no Likewise-Cursor in an answer with events"));
             return new EventsPage(
                     new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
-                    next,
-                    answer.header("Likewise-More").orElse("").equals("true"),
+                    cursor(answer),
+                    hasMore(answer),
                     answer.header("Likewise-Siblings").orElse(""));
         }
     }

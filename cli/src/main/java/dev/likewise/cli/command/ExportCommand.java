@@ -3,6 +3,8 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.AdminClient.ExportPage;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -28,6 +30,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,7 +47,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise export likes.csv",
             "  likewise export likes.ndjson.gz --admin 127.0.0.1:7081",
-            "  likewise export --json"
+            "  likewise export --json",
+            "  likewise export counts.ndjson --of counts --url http://127.0.0.1:8080"
         })
 public final class ExportCommand extends ClientCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -61,6 +65,13 @@ public final class ExportCommand extends ClientCommand {
     @Option(names = "--force", description = "Replace FILE if it exists.")
     boolean force;
 
+    @Option(
+            names = "--of",
+            paramLabel = "WHAT",
+            description = "Export for a consumer of the changes: likes, counts or everything. Reads from --url, writes"
+                    + " NDJSON, and prints the cursor from which 'likewise events --of' goes on.")
+    String of;
+
     private long likes;
     private long baseCounts;
     private long comments;
@@ -72,50 +83,101 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        boolean toFile = !file.toString().equals("-");
-        if (toFile && Files.exists(file) && !(force && Files.isRegularFile(file))) {
+        if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {
             throw Failure.usage(file + " exists: give another name, or replace a file with --force");
         }
-        AdminClient node = adminClient("each node has all likes");
         Instant begun = Instant.now();
+        if (of != null) {
+            return forConsumer(begun, output);
+        }
+        AdminClient node = adminClient("each node has all likes");
         Answer<NodeStatus> status = node.status();
         if (!status.value().behind().isEmpty()) {
             output.warning(status.label() + " lacks recent taps of "
                     + String.join(", ", status.value().behind()) + ", and so will the export");
         }
-        try {
-            if (toFile) {
-                writeFile(node, begun, output);
-            } else {
-                write(node, shell.out(), output.isJson(), output);
-            }
-        } catch (IOException e) {
-            throw Failure.usage("cannot write " + file + " (" + Failure.fileReason(e) + ")", e);
-        }
+        String name = file.getFileName().toString();
+        boolean ndjson = isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
+        Exported done = write(begun, out -> {
+            writeDump(node, out, ndjson, output);
+            return new Exported(file.toString(), likes, baseCounts, comments, settings, begun);
+        });
         String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
                 + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
                 + status.label();
-        if (toFile) {
-            output.result(new Exported(file.toString(), likes, baseCounts, comments, settings, begun), summary);
+        return report(done, summary, output);
+    }
+
+    private int forConsumer(Instant begun, Output output) {
+        NodeClient node = nodes().get(0);
+        ExportedForConsumer done = write(begun, out -> writeLines(node, out, output));
+        String summary = "exported " + Text.count(done.lines(), "line") + "; go on with '" + Shell.program()
+                + " events --of " + of + " --follow --after " + done.cursor() + "'";
+        return report(done, summary, output);
+    }
+
+    private ExportedForConsumer writeLines(NodeClient node, Writer out, Output output) throws IOException {
+        long lines = 0;
+        EventsPage page = null;
+        do {
+            Optional<String> after = Optional.ofNullable(page).map(EventsPage::next);
+            page = patiently(() -> node.lines(who(), "export", of, after), output);
+            for (String line : page.lines()) {
+                out.append(line).append('\n');
+            }
+            lines += page.lines().size();
+        } while (page.more() && !shell.out().checkError());
+        return new ExportedForConsumer(file.toString(), lines, page.next());
+    }
+
+    private boolean isToFile() {
+        return !file.toString().equals("-");
+    }
+
+    private int report(Record json, String summary, Output output) {
+        if (isToFile()) {
+            output.result(json, summary);
         } else {
             output.note(summary);
         }
         return ExitCode.OK;
     }
 
+    private <T> T patiently(Supplier<T> page, Output output) {
+        return new Polling(shell.time(), timeoutOr(PATIENCE))
+                .patiently(page, why -> output.note(why.getMessage() + "; trying again"));
+    }
+
+    private record ExportedForConsumer(String file, long lines, String cursor) {}
+
     private record Exported(String file, long likes, long baseCounts, long comments, long settings, Instant asOf) {}
 
+    @FunctionalInterface
+    private interface Content<T> {
+        /** Returns what was written. */
+        T writeTo(Writer out) throws IOException;
+    }
+
+    private <T> T write(Instant begun, Content<T> content) {
+        try {
+            return isToFile() ? writeFile(begun, content) : content.writeTo(shell.out());
+        } catch (IOException e) {
+            throw Failure.usage("cannot write " + file + " (" + Failure.fileReason(e) + ")", e);
+        }
+    }
+
     /** The file gets its name only when it is complete, so nobody takes half an export for a whole one. */
-    private void writeFile(AdminClient node, Instant begun, Output output) throws IOException {
+    private <T> T writeFile(Instant begun, Content<T> content) throws IOException {
         String name = file.getFileName().toString();
         Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), name + ".", ".partial");
         partial.toFile().deleteOnExit();
         try {
+            T written;
             try (OutputStream bytes = Files.newOutputStream(partial);
                     Writer out = new OutputStreamWriter(
                             name.endsWith(".gz") ? new GZIPOutputStream(bytes, BUFFER_BYTES) : bytes,
                             StandardCharsets.UTF_8)) {
-                write(node, out, name.contains(".ndjson") || name.contains(".jsonl"), output);
+                written = content.writeTo(out);
             }
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 channel.force(true);
@@ -123,20 +185,20 @@ public final class ExportCommand extends ClientCommand {
             // An import takes the file's time for the time of the dump.
             Files.setLastModifiedTime(partial, FileTime.from(begun));
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            return written;
         } finally {
             Files.deleteIfExists(partial);
         }
     }
 
-    private void write(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
+    private void writeDump(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
         // Progress would mix with lines on the same terminal.
-        boolean progress = output.progressWanted() && !(file.toString().equals("-") && shell.outIsTerminal());
+        boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
         out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n");
         Optional<String> cursor = Optional.empty();
         do {
             Optional<String> from = cursor;
-            ExportPage page = new Polling(shell.time(), timeoutOr(PATIENCE))
-                    .patiently(() -> node.export(from), why -> output.note(why.getMessage() + "; trying again"));
+            ExportPage page = patiently(() -> node.export(from), output);
             StringBuilder text = new StringBuilder();
             for (DumpLine line : page.lines()) {
                 likes += line.isLike() ? 1 : 0;

@@ -16,9 +16,11 @@ import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.Commit;
+import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +53,14 @@ final class FakeEvents implements EventLog {
         this.beforeReads = beforeReads;
     }
 
-    void tap(int shard, RegisterKey key, Register register, boolean changed) {
+    synchronized void tap(int shard, RegisterKey key, Register register, boolean changed) {
         append(shard, register.stamp().time(), record -> record.tap(key, register, changed));
+        ShardReader held = store.shard(shard);
+        StoredRegister after =
+                StoredRegister.of(register, held.state().applied().seq(FakeNode.SELF));
+        RegisterWrite write =
+                new RegisterWrite(key, held.registers(List.of(key)).get(0), after);
+        store.commit(List.of(new Commit(shard, List.of(write), new TreeMap<>(), List.of(), held.state())));
     }
 
     void correction(int shard, RegisterKey key, int delta, Stamp at) {

@@ -2,9 +2,12 @@ package dev.likewise.node.http;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -80,6 +83,20 @@ final class Givens {
         running.send("PUT", "/v1/me/likes/p1", "u1", "{\"reaction\":\"❤️\"}");
         running.send("POST", "/v1/posts/p1/comments", "u1", "{\"text\":\"Nice!\"}");
         running.send("PUT", "/v1/me/shares/p1", "u1", "");
+    }
+
+    /** A reaction, a base count and a hidden comment, in the log. */
+    static void everyKindOfRegister(RunningNode running) {
+        Stamp stamp = new Stamp(LATER, FakeNode.SELF);
+        Body text = Body.of(1, new byte[] {1});
+        FakeEvents log = running.node.events;
+        log.tap(0, RegisterKey.like("p1", "u1"), CountingRule.tap(Register.NEVER, 1, 2, Body.NONE, LATER, stamp), true);
+        log.tap(0, RegisterKey.base("p1"), CountingRule.tap(Register.NEVER, 7, LATER, stamp), true);
+        log.tap(
+                0,
+                new RegisterKey(Subject.comments("p1"), "c"),
+                CountingRule.tap(Register.NEVER, 1, 2, text, LATER, stamp),
+                true);
     }
 
     /** What the other region wrote won over a like here. */

@@ -41,6 +41,8 @@ class JoiningTest {
                 "/v1/posts/p/comments",
                 "/v1/posts/p/comment-settings",
                 "/v1/moderation/queue",
+                "/v1/changes",
+                "/v1/export",
                 "/v1/me/shares?user=u",
                 "/v1/me/saves?user=u",
                 "/v1/me/blocked?user=u",

@@ -1,6 +1,11 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.replication.feed.ClusterPosition;
+import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,7 +25,17 @@ final class ReadCases {
     private ReadCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(counts(), pages(), streams(), sockets(), events(), lists(), registers(), settings(), others())
+        return Stream.of(
+                        counts(),
+                        pages(),
+                        streams(),
+                        sockets(),
+                        events(),
+                        changes(),
+                        lists(),
+                        registers(),
+                        settings(),
+                        others())
                 .flatMap(List::stream);
     }
 
@@ -146,6 +161,33 @@ final class ReadCases {
                         .after(Givens::likedByThree)
                         .after(Givens::trimmed)
                         .refused(410, "events-gone"));
+    }
+
+    private static List<ApiCase> changes() {
+        ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3");
+        ApiCase export =
+                ApiCase.of("an export", "GET", "/v1/export", "/v1/export?of=likes&limit=3&after=" + exportCursor(0));
+        return List.of(
+                changes.after(Givens::hidden).after(Givens::likedByThree),
+                changes.named("changed counts").to("/v1/changes?of=counts").after(Givens::likedByThree),
+                changes.named("all changes").to("/v1/changes?of=everything").after(Givens::everyKindOfRegister),
+                changes.named("changes that are gone")
+                        .after(Givens::likedByThree)
+                        .after(Givens::trimmed)
+                        .refused(410, "events-gone"),
+                changes.named("changes after a cursor of one node")
+                        .to("/v1/changes?after=" + EVENTS_CURSOR)
+                        .refusedFor("after"),
+                export.after(Givens::likedByThree),
+                export.named("an export that another node began")
+                        .to("/v1/export?after=" + exportCursor(1))
+                        .refused(410, "events-gone"));
+    }
+
+    /** The start of an export whose first node had closed logs with this digest. */
+    private static String exportCursor(long digest) {
+        byte[] position = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), digest).toBytes();
+        return new Cursor("test").encode("export of LIKES", Arrays.copyOf(position, position.length + 3));
     }
 
     private static List<ApiCase> lists() {

@@ -9,6 +9,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code GET /v1/changes} and {@code GET /v1/export}: the writes of the whole cluster, and the state from which a consumer
@@ -83,9 +85,11 @@ public final class ClusterRoutes {
     /** The lines of the routing table. */
     public static List<RouteSpec> specs(EventLog log, Services services) {
         ClusterRoutes routes = new ClusterRoutes(log, services);
-        return List.of(
-                RouteSpec.get("/v1/changes", Media.NDJSON, routes::changes),
-                RouteSpec.get("/v1/export", Media.NDJSON, routes::export));
+        return Stream.of(
+                        RouteSpec.get("/v1/changes", Media.NDJSON, routes::changes),
+                        RouteSpec.get("/v1/export", Media.NDJSON, routes::export))
+                .map(spec -> LikesApi.onceJoined(services.view(), spec))
+                .toList();
     }
 
     private void changes(Request request, Responder responder) {
@@ -102,7 +106,6 @@ public final class ClusterRoutes {
                                 unknown("the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
         };
         services.credentials().requireScope(request, of.scope);
-        requireData();
         services.respondFromDisk(
                 responder, () -> read(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
     }
@@ -143,13 +146,13 @@ public final class ClusterRoutes {
                         .orElseThrow(
                                 () -> unknown("the Likewise-Cursor of the page before, with the same of, or none")));
         services.credentials().requireScope(request, of.scope);
-        requireData();
         services.pool().runBulk(responder, () -> responder.respond(read(reader -> export(reader, of, after, limit))));
     }
 
     private Response export(ClusterReader reader, Of of, Optional<ExportPlace> after, int limit) {
         if (reader.isPending()) {
-            throw notReadable("this node merges a snapshot");
+            throw new ProblemException(ProblemType.NOT_READABLE, "this node merges a snapshot; ask another")
+                    .retryAfter(RETRY_SECONDS);
         }
         ExportPlace from = after.orElseGet(() -> new ExportPlace(reader.end(), 0, Optional.empty()));
         reader.requireAllUpTo(from.changes());
@@ -238,16 +241,6 @@ public final class ClusterRoutes {
         throw ProblemException.field("of", "of: unknown (expected: likes, counts or everything)");
     }
 
-    /** A node that joins would export an empty cluster. */
-    private void requireData() {
-        if (services.view().isJoining()) {
-            throw notReadable("this node still fetches the cluster's data");
-        }
-        services.view().notReadable().ifPresent(why -> {
-            throw notReadable(why);
-        });
-    }
-
     private String cursor(ClusterPosition position) {
         return cursors.encode(CHANGES, position.toBytes());
     }
@@ -266,10 +259,6 @@ public final class ClusterRoutes {
 
     private static ProblemException unknown(String expected) {
         return ProblemException.field(AFTER, "after: not a cursor of this cluster (expected: " + expected + ")");
-    }
-
-    private static ProblemException notReadable(String why) {
-        return new ProblemException(ProblemType.NOT_READABLE, why).retryAfter(RETRY_SECONDS);
     }
 
     /**

@@ -1,0 +1,178 @@
+package dev.likewise.node;
+
+import static dev.likewise.node.TestCluster.likes;
+import static dev.likewise.node.TestCluster.tap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.node.api.Change;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code /v1/changes} and {@code /v1/export} with real nodes. */
+@Timeout(180)
+class ChangesRegionsTest {
+    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
+
+    @TempDir
+    Path dir;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    /** The lines of all pages, and the last cursor. */
+    private record Read(String lines, String cursor) {
+        List<Change> changes() {
+            return Change.decode(lines.getBytes(StandardCharsets.UTF_8));
+        }
+
+        Map<String, Long> counts() {
+            Map<String, Long> counts = new TreeMap<>();
+            lines.lines()
+                    .map(line -> JsonObject.read(line.getBytes(StandardCharsets.UTF_8)))
+                    .forEach(line -> counts.put(line.text("post"), line.number("count")));
+            return counts;
+        }
+    }
+
+    /** Asks the nodes in turn, each for one page. */
+    private Read read(String target, String after, Node... nodes) throws IOException, InterruptedException {
+        StringBuilder lines = new StringBuilder();
+        String cursor = after;
+        for (int page = 0; ; page++) {
+            URI uri = URI.create("http://127.0.0.1:"
+                    + nodes[page % nodes.length].httpAddress().getPort() + target
+                    + (cursor == null ? "" : "&after=" + cursor));
+            HttpResponse<String> answer =
+                    http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+            lines.append(answer.body());
+            cursor = answer.headers().firstValue("Likewise-Cursor").orElseThrow();
+            if (answer.headers().firstValue("Likewise-More").orElseThrow().equals("false")) {
+                return new Read(lines.toString(), cursor);
+            }
+        }
+    }
+
+    @Test
+    void oneCursorReadsEachWriteOnceFromAnyNodesAndAnExportHasEachLikeOnce() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.found("us");
+            Node eu = cluster.found("eu");
+            Node ap = cluster.found("ap");
+            List<Node> nodes = List.of(us, eu, ap);
+            for (int user = 0; user < 60; user++) {
+                tap(nodes.get(user % 3), "p" + user % 7, "u" + user, true).get();
+            }
+            tap(us, "~comment:c", "u0", true).get();
+            cluster.awaitConverged();
+
+            List<Change> hopping = read("/v1/changes?limit=4", "0", us, eu, ap).changes();
+            Read export = read("/v1/export?limit=4", null, ap, eu, us);
+            Read counts = read("/v1/export?of=counts&limit=2", null, ap, eu, us);
+
+            assertThat(hopping)
+                    .hasSize(60)
+                    .containsExactlyInAnyOrderElementsOf(
+                            read("/v1/changes?of=likes", "0", ap).changes());
+            assertThat(export.changes())
+                    .extracting(Change::key)
+                    .containsExactlyInAnyOrderElementsOf(
+                            hopping.stream().map(Change::key).toList());
+            assertThat(read("/v1/export?of=everything&limit=4", null, us).changes())
+                    .hasSize(61);
+            assertThat(counts.lines().lines()).hasSize(7);
+            assertThat(counts.counts())
+                    .allSatisfy((post, count) -> assertThat(count).isEqualTo(TestCluster.count(us, post)));
+
+            tap(eu, "p0", "u0", false).get();
+            cluster.awaitConverged();
+            assertThat(read("/v1/changes?of=likes", export.cursor(), us).changes())
+                    .singleElement()
+                    .matches(change -> !change.present()
+                            && change.version().replica().equals(eu.view().self()));
+            assertThat(read("/v1/changes?of=counts", counts.cursor(), us).counts())
+                    .isEqualTo(Map.of("p0", 8L));
+        }
+    }
+
+    @Test
+    void countsFromANodeThatIsBehindAreSaidAgainWhenItHasCaughtUp() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.found("us");
+            Node eu = cluster.found("eu");
+            likes(eu, 1, 2);
+            cluster.awaitConverged();
+            eu.faults().orElseThrow().putLinkFault("us", CUT);
+            tap(us, "p", "ann", true).get();
+            tap(eu, "p", "bob", true).get();
+
+            Read behind = read(
+                    "/v1/changes?of=counts",
+                    read("/v1/changes?of=counts", "0", us).cursor(),
+                    eu);
+            eu.faults().orElseThrow().healLink("us");
+            cluster.awaitConverged();
+
+            assertThat(behind.counts()).isEqualTo(Map.of("p", 1L));
+            assertThat(read("/v1/changes?of=counts", behind.cursor(), eu).counts())
+                    .isEqualTo(Map.of("p", 2L));
+        }
+    }
+
+    /** The consumer may have dropped the unlike, or its export lacked it. */
+    @Test
+    void aLikeIsLeftOutIfTheUnlikeThatWinsOverItIsBeforeTheCursor() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.found("us");
+            Node eu = cluster.found("eu");
+            likes(eu, 1, 2);
+            cluster.awaitConverged();
+            String before = read("/v1/changes?of=likes", "end", eu).cursor();
+            eu.faults().orElseThrow().putLinkFault("us", CUT);
+            tap(us, "p", "ann", true).get();
+            tap(eu, "p", "ann", false).get();
+            String afterUnlike = read("/v1/changes?of=likes", before, eu).cursor();
+            eu.faults().orElseThrow().healLink("us");
+            cluster.awaitConverged();
+
+            assertThat(read("/v1/changes?of=likes", afterUnlike, eu).changes()).isEmpty();
+            assertThat(read("/v1/changes?of=likes", before, eu).changes())
+                    .extracting(Change::present)
+                    .containsExactly(true, false);
+        }
+    }
+
+    @Test
+    void aLikeIsLeftOutIfItsUnlikeIsPurged() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Node us = cluster.start(cluster.config("us")
+                    .with("found", "true")
+                    .with("tap-age-limit", "1s")
+                    .with("purge-every", "50ms"));
+            tap(us, "p", "ann", true).get();
+            tap(us, "p", "ann", false).get();
+            List<RegisterKey> key = List.of(RegisterKey.like("p", "ann"));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> us.reads().registers(key).get(0).isNone());
+
+            assertThat(read("/v1/changes?of=likes", "0", us).changes())
+                    .extracting(Change::present)
+                    .containsExactly(false);
+        }
+    }
+}

@@ -174,7 +174,7 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
 
     private List<Move> expire(Batch batch, List<Move> moves) {
         long oldMicros = 1_000 * (clock.millis() - UNLIKES_KEPT.toMillis());
-        for (Entry unlike : batch.range(expiredUpTo, unlikeKey(Math.max(0, oldMicros), NOTHING), SWEEP_ROWS)) {
+        for (Entry unlike : batch.range(batch.expired, unlikeKey(Math.max(0, oldMicros), NOTHING), SWEEP_ROWS)) {
             byte[] key = Arrays.copyOfRange(unlike.key(), 1 + Long.BYTES, unlike.key().length);
             moves.add(batch.drop(Row.of(key, batch.read(key))));
             batch.expired = unlike.key();

@@ -36,9 +36,13 @@ class AlertsTest {
     Path dir;
 
     private static List<JsonNode> rules() throws IOException {
+        return rules(RULES);
+    }
+
+    private static List<JsonNode> rules(Path file) throws IOException {
         List<JsonNode> rules = new ArrayList<>();
         new YAMLMapper()
-                .readTree(RULES.toFile())
+                .readTree(file.toFile())
                 .path("groups")
                 .forEach(group -> group.path("rules").forEach(rules::add));
         return rules;
@@ -46,6 +50,17 @@ class AlertsTest {
 
     private static List<JsonNode> alerts() throws IOException {
         return rules().stream().filter(rule -> rule.has("alert")).toList();
+    }
+
+    /** Also the alerts of consumers, which no node knows. */
+    private static List<JsonNode> allAlerts() throws IOException {
+        List<JsonNode> all = new ArrayList<>();
+        try (Stream<Path> files = Files.list(RULES.getParent())) {
+            for (Path file : files.toList()) {
+                rules(file).stream().filter(rule -> rule.has("alert")).forEach(all::add);
+            }
+        }
+        return all;
     }
 
     @Test
@@ -84,7 +99,7 @@ class AlertsTest {
                 .map(line ->
                         line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT).replace(' ', '-'))
                 .collect(Collectors.toSet());
-        for (JsonNode alert : alerts()) {
+        for (JsonNode alert : allAlerts()) {
             String name = alert.get("alert").asText();
             assertThat(alert.at("/labels/severity").asText()).as(name).isIn("critical", "warning");
             assertThat(alert.at("/annotations/summary").asText()).as(name).isNotBlank();
@@ -134,7 +149,7 @@ class AlertsTest {
             }
         }
         List<String> all =
-                alerts().stream().map(alert -> alert.get("alert").asText()).toList();
+                allAlerts().stream().map(alert -> alert.get("alert").asText()).toList();
         assertThat(firing).containsAll(all);
         assertThat(silent).containsAll(all);
     }

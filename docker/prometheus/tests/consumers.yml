@@ -1,0 +1,53 @@
+# Run by AlertsTest, or: promtool test rules consumers.yml
+rule_files:
+  - ../rules/consumers.yml
+evaluation_interval: 1m
+tests:
+  - name: a consumer ends
+    interval: 1m
+    input_series:
+      - series: 'up{job="likewise-consumers",instance="c-1"}'
+        values: '1x5 0x10'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: LikewiseConsumerDown
+      - eval_time: 14m
+        alertname: LikewiseConsumerDown
+        exp_alerts:
+          - exp_labels: {job: likewise-consumers, instance: c-1, severity: warning}
+            exp_annotations:
+              summary: "the consumer c-1 does not answer"
+              description: "It loses nothing while the nodes keep its changes. Start it again."
+              runbook_url: docs/operations.md#likewiseconsumerdown
+  - name: no node answers a consumer
+    interval: 1m
+    input_series:
+      - series: 'likewise_consumer_lag_seconds{instance="c-1",consumer="kafka"}'
+        values: '0+60x20'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: LikewiseConsumerBehind
+      - eval_time: 15m
+        alertname: LikewiseConsumerBehind
+        exp_alerts:
+          - exp_labels: {consumer: kafka, instance: c-1, severity: warning}
+            exp_annotations:
+              summary: "kafka on c-1 is more than five minutes behind"
+              description: "No node answers it, it reads an export, or its destination is too slow. Its log says which."
+              runbook_url: docs/operations.md#likewiseconsumerbehind
+  - name: one export, and later many
+    interval: 1m
+    input_series:
+      - series: 'likewise_consumer_exports_total{instance="c-1",consumer="kafka"}'
+        values: '0 1x30 1+1x20'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: LikewiseConsumerExportsOften
+      - eval_time: 45m
+        alertname: LikewiseConsumerExportsOften
+        exp_alerts:
+          - exp_labels: {consumer: kafka, instance: c-1, severity: warning}
+            exp_annotations:
+              summary: "kafka on c-1 begins one export after the other"
+              description: "The nodes delete changes before it can read them. Raise events-retention-bytes."
+              runbook_url: docs/operations.md#likewiseconsumerexportsoften

@@ -7,6 +7,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.likewise.cli.dump.Columns.Role;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Change;
+import dev.likewise.node.json.JsonException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +34,7 @@ import java.util.regex.Pattern;
 final class Rows {
     private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern COPY = Pattern.compile("COPY .+? \\((.+)\\) FROM stdin;");
+    private static final Pattern EXPORTED = Pattern.compile("\\{.*\"date_us\":.*\"version\":.*\"shard\":[0-9]+}");
     private static final Pattern REDIS_COMMAND = Pattern.compile("\"(SMEMBERS|ZRANGE|GET) .*");
 
     /** The texts of one row, by meaning. A text that the row lacks is empty. */
@@ -70,6 +76,10 @@ final class Rows {
      */
     String read(String firstLine, List<String> header) throws IOException {
         if (header.isEmpty()) {
+            if (EXPORTED.matcher(firstLine).matches()) {
+                exported();
+                return "an export for consumers";
+            }
             if (firstLine.startsWith("{")) {
                 ndjson();
                 return "NDJSON";
@@ -167,6 +177,37 @@ final class Rows {
             }
         } while (in.next() == separator);
         return true;
+    }
+
+    /** The lines of {@code GET /v1/export}. They include unlikes, which an import does not need. */
+    private void exported() throws IOException {
+        while (in.peek() != Chars.END) {
+            long line = in.line();
+            try {
+                for (Change change : Change.decode(Ids.utf8(in.restOfLine()))) {
+                    Subject subject = change.key().subject();
+                    if (!change.id().isEmpty() || subject.relation() != Relation.LIKE || subject.isLikesOfComment()) {
+                        throw Failure.usage("line " + line + " is no like of an export: import a file of 'likewise"
+                                + " export', without --of or with --of likes");
+                    }
+                    if (change.present()) {
+                        sink.row(line, row(change));
+                    }
+                }
+            } catch (JsonException e) {
+                sink.bad(line, "not a line of an export");
+            }
+        }
+    }
+
+    private static Row row(Change like) {
+        Row row = new Row().with(Role.POST, like.key().subject().id());
+        return like.key().isBase()
+                ? row.with(Role.BASE_COUNT, Integer.toString(like.weight()))
+                        .with(Role.DATE, Dates.text(like.version().time().micros()))
+                : row.with(Role.USER, like.key().member())
+                        .with(Role.DATE, Dates.text(like.since().micros()))
+                        .with(Role.REACTION_KIND, Integer.toString(like.kind()));
     }
 
     private void ndjson() throws IOException {

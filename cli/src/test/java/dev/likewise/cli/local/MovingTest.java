@@ -110,6 +110,38 @@ class MovingTest {
     }
 
     @Test
+    void anExportForAConsumerIsFollowedByItsChangesAndGoesIntoAnImport() throws IOException {
+        Node from = start(config("us"));
+        Node to = start(config("eu"));
+        String text = EXPORT_HEADER + "p,ann,DATE,,,3,,\np,,DATE,40,,,,\n".replace("DATE", OLD);
+        ok(run(from, "import", file(text)));
+        ok(run(from, "like", "p", "--user", "bob"));
+        ok(run(from, "unlike", "p", "--user", "bob"));
+        Path likes = dir.resolve("likes.ndjson.gz");
+        Path counts = dir.resolve("counts.ndjson");
+
+        JsonObject exported = ok(run(from, "export", likes.toString(), "--of", "likes", "--json"))
+                .json();
+        ok(run(from, "export", counts.toString(), "--of", "counts"));
+        ok(run(from, "like", "p", "--user", "cy"));
+        List<String> changes = ok(run(from, "events", "--of", "likes", "--after", exported.text("cursor")))
+                .lines();
+        ok(run(to, "import", likes.toString(), "--strict"));
+
+        assertThat(exported.number("lines")).isEqualTo(3);
+        assertThat(counts).hasContent("{\"post\":\"p\",\"count\":41}");
+        assertThat(changes).hasSize(2);
+        assertThat(changes.get(0)).contains("\"user\":\"cy\",\"liked\":true");
+        assertThat(changes.get(1)).startsWith("{\"cursor\":");
+        assertThat(ok(run(to, "export")).lines())
+                .containsExactlyInAnyOrderElementsOf(text.lines().toList());
+        assertThat(run(to, "import", file(changes.get(0))).err()).contains("no like of an export");
+
+        ok(run(to, "import", file(Files.readString(counts).replace("\"p\"", "\"q\""))));
+        assertThat(count(to, "q")).isEqualTo(41);
+    }
+
+    @Test
     void aBaseCountIsCountedShownAndAuditedButNotListed() throws IOException {
         Node us = start(config("us"));
         ok(run(us, "import", file("post,user,total\np,ann,41\n")));

@@ -80,8 +80,9 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
      *
      * @param delta 1 or −1; any number for a base count; 0 if only the version or the reaction has changed
      * @param count of the post, after this move
+     * @param isNew whether the ledger had no row for this user and post
      */
-    public record Move(Change change, int delta, long count, Cause cause) {}
+    public record Move(Change change, int delta, long count, Cause cause, boolean isNew) {}
 
     /** Why a row has changed. */
     public enum Cause {
@@ -240,6 +241,17 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
         }
     }
 
+    /** Removes all rows at once, also the cursor and the listener's rows. The listener is not told. */
+    public void clear() {
+        try {
+            db.deleteRange(synced, NOTHING, new byte[] {(byte) 0xFF});
+        } catch (RocksDBException e) {
+            throw failed(e);
+        }
+        exportNumber = 0;
+        expiredUpTo = new byte[] {UNLIKES};
+    }
+
     /** A batch of which the listener is not told. The caller must close it, and open no other batch before. */
     public Batch batch() {
         return new Batch();
@@ -361,7 +373,7 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
                 expired = Arrays.compareUnsigned(unlike, expired) < 0 ? unlike : expired;
             }
             int delta = change.weight() - held.map(row -> row.change().weight()).orElse(0);
-            return new Move(change, delta, addToCount(change, delta), cause);
+            return new Move(change, delta, addToCount(change, delta), cause, held.isEmpty());
         }
 
         private Move drop(Row row) {
@@ -370,7 +382,7 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
             unlist(was, key);
             erase(key);
             Change gone = new Change("", was.shard(), was.key(), 0, 0, Body.NONE, was.since(), was.version(), "");
-            return new Move(gone, -was.weight(), addToCount(was, -was.weight()), Cause.DROPPED);
+            return new Move(gone, -was.weight(), addToCount(was, -was.weight()), Cause.DROPPED, false);
         }
 
         private void unlist(Change was, byte[] key) {
@@ -428,11 +440,11 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
                 throw failed(e);
             }
         }
+    }
 
-        private Failure failed(RocksDBException e) {
-            return new Failure(
-                    ExitCode.BUG, "the disk under " + directory + " fails (" + e.getMessage() + "): check it", e);
-        }
+    private Failure failed(RocksDBException e) {
+        return new Failure(
+                ExitCode.BUG, "the disk under " + directory + " fails (" + e.getMessage() + "): check it", e);
     }
 
     /** One like or unlike. */

@@ -55,6 +55,7 @@
     <nimbus.version>10.10</nimbus.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>

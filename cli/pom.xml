@@ -70,6 +70,13 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- For docs/examples/Totals.java. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes docs/man. -->
     <dependency>
       <groupId>info.picocli</groupId>

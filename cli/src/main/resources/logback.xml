@@ -9,6 +9,8 @@
     </encoder>
   </appender>
   <logger name="dev.likewise" level="${likewise.log:-INFO}"/>
+  <!-- While a broker is away, Kafka's client warns many times a second. The commands say it once for each attempt. -->
+  <logger name="org.apache.kafka" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -6,6 +6,7 @@
     </encoder>
   </appender>
   <logger name="dev.likewise" level="${log:-WARN}"/>
+  <logger name="org.apache.kafka.clients" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

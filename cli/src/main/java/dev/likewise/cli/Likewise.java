@@ -26,6 +26,7 @@ import dev.likewise.cli.command.TopCommand;
 import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
+import dev.likewise.cli.consumer.kafka.SinkCommand;
 import dev.likewise.cli.consumer.notify.NotifyCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
@@ -102,6 +103,7 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new CompareCommand(shell))
                 .addSubcommand(new EventsCommand(shell))
                 .addSubcommand(new NotifyCommand(shell))
+                .addSubcommand(SinkCommand.commandLine(shell))
                 .addSubcommand(new WaitCommand(shell))
                 .addSubcommand(new LinkCommand(shell))
                 .addSubcommand(new AuditCommand(shell))

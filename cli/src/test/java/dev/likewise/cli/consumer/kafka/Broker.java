@@ -113,9 +113,14 @@ public final class Broker implements AutoCloseable {
 
     /** All that a reader of committed data finds in a topic now, in order within each partition. */
     public List<ConsumerRecord<String, String>> read(String topic) {
+        return read(topic, "read_committed");
+    }
+
+    /** @param isolation with {@code read_uncommitted}, also the records of open and aborted transactions */
+    public List<ConsumerRecord<String, String>> read(String topic, String isolation) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", bootstrap());
-        settings.put("isolation.level", "read_committed");
+        settings.put("isolation.level", isolation);
         settings.put("auto.offset.reset", "earliest");
         settings.put("fetch.max.wait.ms", "10");
         try (KafkaConsumer<String, String> consumer =

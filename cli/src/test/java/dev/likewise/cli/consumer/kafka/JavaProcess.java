@@ -24,6 +24,9 @@ public final class JavaProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
+                // Tests start many JVMs, and each spends much of its start on checking classes.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 // Native libraries are unpacked there, and a killed process does not remove them.
                 "-Djava.io.tmpdir=" + log.toAbsolutePath().getParent(),
                 "-Djava.library.path=" + System.getProperty("java.library.path"),
@@ -55,8 +58,16 @@ public final class JavaProcess implements AutoCloseable {
         Class.forName(arguments[0]).getMethod("main", String[].class).invoke(null, rest);
     }
 
-    public long pid() {
-        return process.pid();
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Sends a signal, such as STOP or CONT. */
+    public void signal(String name) throws IOException {
+        new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                .start()
+                .onExit()
+                .join();
     }
 
     /** All that this process, and earlier ones with the same file, have written. */

@@ -1,0 +1,110 @@
+package dev.likewise.cli.consumer.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A real PostgreSQL. Without one on this machine the test is skipped; in CI it fails. */
+final class Postgres implements AutoCloseable {
+    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+
+    private final Path programs;
+    private final Path data;
+    private final int port = Broker.freePort();
+
+    /** @param temporary a directory of the test, directly in the system's temporary directory */
+    Postgres(Path temporary) throws IOException {
+        Optional<Path> found = programs();
+        if ("true".equals(System.getenv("CI"))) {
+            assertThat(found).as("PostgreSQL's initdb").isPresent();
+        }
+        assumeTrue(found.isPresent(), "PostgreSQL is not installed");
+        programs = found.orElseThrow();
+        data = Files.createDirectory(temporary.resolve("postgres"));
+        if (ROOT) {
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx--x--x"));
+            Files.setOwner(
+                    data, data.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        }
+        run("initdb", "--username=postgres", "--auth=trust", "--no-locale", "--encoding=UTF8", "--no-sync");
+        Files.writeString(data.resolve("postgresql.auto.conf"), """
+                listen_addresses = '127.0.0.1'
+                port = %d
+                unix_socket_directories = ''
+                """.formatted(port));
+        run("pg_ctl", "start", "--wait", "--log=" + data.resolve("log"));
+    }
+
+    /** Debian keeps the server's programs off the path, in a directory for each version. */
+    private static Optional<Path> programs() {
+        File[] versions = new File("/usr/lib/postgresql").listFiles();
+        return Stream.concat(
+                        Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                                .map(Path::of),
+                        Stream.ofNullable(versions)
+                                .flatMap(Stream::of)
+                                .map(version -> version.toPath().resolve("bin")))
+                .filter(bin -> Files.isExecutable(bin.resolve("initdb")))
+                .findFirst();
+    }
+
+    private void run(String program, String... arguments) throws IOException {
+        // PostgreSQL refuses to run as root.
+        List<String> command = new ArrayList<>(
+                ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
+        command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
+                .directory(data.getParent().toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.onExit().join().exitValue()).as(output).isZero();
+    }
+
+    String url() {
+        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url());
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** The rows of a query for a text and a number. */
+    Map<String, Long> numbers(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url());
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            Map<String, Long> numbers = new TreeMap<>();
+            while (rows.next()) {
+                numbers.put(rows.getString(1), rows.getLong(2));
+            }
+            return numbers;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        run("pg_ctl", "stop", "--wait", "--mode=immediate");
+    }
+}

@@ -174,6 +174,54 @@ services:
     networks: [watch]
     restart: unless-stopped
 
+  # docker compose --profile kafka up -d. One broker without a login: only for trying things out.
+  kafka:
+    profiles: [kafka]
+    image: ${KAFKA_IMAGE:-apache/kafka:4.4.0}
+    environment:
+      KAFKA_NODE_ID: 1
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_LISTENERS: INSIDE://:19092,HOST://:9092,CONTROLLER://localhost:9093
+      KAFKA_ADVERTISED_LISTENERS: INSIDE://kafka:19092,HOST://127.0.0.1:9092
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: INSIDE:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
+      KAFKA_INTER_BROKER_LISTENER_NAME: INSIDE
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
+      KAFKA_LOG_DIRS: /var/lib/kafka/data
+      KAFKA_AUTO_CREATE_TOPICS_ENABLE: "false"
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
+      KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
+      KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
+    volumes: ["kafka:/var/lib/kafka/data"]
+    ports: ["127.0.0.1:9092:9092"]
+    networks: [kafka]
+    restart: unless-stopped
+
+  # Reads the likes of all regions at the nodes of us.
+  sink:
+    profiles: [kafka]
+    image: ${LIKEWISE_IMAGE:-likewise}
+    command:
+      - sink
+      - kafka
+      - --bootstrap=kafka:19092
+      - --url=http://us-1:8080
+      - --url=http://us-2:8080
+      - --token-file=/run/secrets/sink
+      - --data=/data
+      - --metrics=0.0.0.0:9464
+    depends_on: [kafka, us-1, us-2]
+    # The image's check asks a node.
+    healthcheck: {disable: true}
+    volumes: ["sink:/data"]
+    networks: [us, kafka]
+    secrets: [sink]
+    read_only: true
+    tmpfs: ["/tmp:size=64m"]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    restart: unless-stopped
+
 volumes:
   us:
   us-2:
@@ -184,6 +232,8 @@ volumes:
   # Shared by all regions here. Real regions have one each.
   backups:
   prometheus:
+  kafka:
+  sink:
 
 networks:
   # The subnets are fixed, because the nodes trust their balancer by its address.
@@ -195,12 +245,15 @@ networks:
     ipam: {config: [{subnet: 10.213.2.0/24}]}
   # Grafana asks Prometheus here, and reaches no node.
   watch:
+  # The broker reaches no node.
+  kafka:
   # Connects the regions. Without it, they are cut off from each other, and continue to serve.
   wan:
 
 secrets:
   jwt: {file: secrets/jwt.secret}
   admin: {file: secrets/admin.token}
+  sink: {file: secrets/sink.token}
   authority: {file: secrets/authority.pem}
   us-certificate: {file: secrets/us.pem}
   us-key: {file: secrets/us.key}

@@ -23,7 +23,16 @@ class DeploymentTest {
     private static final Set<String> SETTINGS =
             NodeConfig.of("c", "r", "n", Path.of("d")).effective().keySet();
     private static final Set<String> MADE_BY_SECRETS = Set.of(
-            "jwt.secret", "admin.token", "authority.pem", "us.pem", "us.key", "eu.pem", "eu.key", "ap.pem", "ap.key");
+            "jwt.secret",
+            "admin.token",
+            "sink.token",
+            "authority.pem",
+            "us.pem",
+            "us.key",
+            "eu.pem",
+            "eu.key",
+            "ap.pem",
+            "ap.key");
     private static final List<String> NODES = List.of("us-1", "us-2", "eu-1", "eu-2", "ap-1", "ap-2");
 
     @TempDir

@@ -173,6 +173,22 @@ class MovingCommentsTest {
     }
 
     @Test
+    void sketchesOfViewersDoNotReplaceEachOtherAndAnAdoptionMoves() throws IOException {
+        start(same -> same);
+        List<String> lines = List.of(
+                "p,,DATE,,viewers,,," + value("'sketch':'AQID'"),
+                "p,,DATE,,viewers,,," + value("'sketch':'BAUG'"),
+                ",~visitor:x,DATE,,adopted,,abc,");
+        String text = String.join("\n", lines).replace("DATE", "2020-01-01T00:00:00.000000Z");
+        String header = target.ok("export").out();
+
+        target.ok("import", file(header + text), "--strict");
+
+        assertThat(target.ok("export").lines())
+                .containsExactlyInAnyOrderElementsOf((header + text).lines().toList());
+    }
+
+    @Test
     void longTextsFitTheLimitsOfRequestsAndPages() throws IOException {
         start(same -> same);
         String value = value("'text':'" + "😀".repeat(2_500) + "'");
@@ -214,6 +230,7 @@ class MovingCommentsTest {
                 List.of("p,,,comment_settings,," + value("'comments':'maybe'"), "comments"),
                 List.of(",ann,,hidden_words,," + value("'words':['!']"), "only spaces or punctuation"),
                 List.of("p,ann,,report," + ID + "," + value("'reason':'" + "x".repeat(201) + "'"), "201 bytes"),
+                List.of("p,,,viewers,," + value("'sketch':'!'"), "base64"),
                 List.of(",,,forgotten,ann,", "no receipt"),
                 List.of("p,ann,,,x,", "setting: missing"));
         String ofTheYear2100 = "p,ann,,comment,03bb2cc3-d800" + ID.substring(13) + "," + value("'text':'a'");

@@ -103,6 +103,8 @@ final class AdminCases {
                 {"post":"p1","user":"u3","reaction_kind":1,"date_us":1500000000000000}
                 {"post":"p1","base_count":40,"date_us":1500000000000000}
                 {"post":"p1","user":"u2","setting":"author","date_us":1500000000000000}
+                {"post":"p1","user":"u2","setting":"comment","date_us":1500000000000000,\
+                "setting_key":"015b5a3c-7e21-7a40-8c55-0d1f6b2e9a11","setting_value":"{\\"text\\":\\"hi\\"}"}
                 """;
         Consumer<RunningNode> imported = running -> {
             try {

@@ -123,7 +123,11 @@ class ColdStorageTest {
         catchUp(us);
 
         us.node().faults().orElseThrow().putLinkFault("eu", CUT);
+        // The archive gets the later tap first.
+        us.call("both", "PUT /v1/me/likes/p0", "{\"reaction\":\"wow\"}");
         tapWhileKilling(eu, us, eu);
+        eu.call("both", "PUT /v1/me/likes/p0");
+        catchUp(eu);
         us.node().faults().orElseThrow().healLink("eu");
         us.ok("wait", "--converged", "--admin", eu.admin(), "--timeout", "99h");
         catchUp(us);
@@ -402,6 +406,37 @@ class ColdStorageTest {
         assertThat(archiver.metric("archive.export.overdue.seconds")).isZero();
         assertThat(archiver.metric("consumer.exports")).isEqualTo(1);
         assertThat(archiver.metric("archive.files")).isPositive();
+    }
+
+    @Test
+    void aServerThatReplacesFilesIsRefused() {
+        Target careless = new Target() {
+            @Override
+            public boolean create(String name, byte[] bytes) throws IOException {
+                target.create(name, bytes);
+                return true;
+            }
+
+            @Override
+            public Optional<byte[]> read(String name) throws IOException {
+                return target.read(name);
+            }
+
+            @Override
+            public List<String> list(String folder) throws IOException {
+                return target.list(folder);
+            }
+
+            @Override
+            public void delete(List<String> names) throws IOException {
+                target.delete(names);
+            }
+
+            @Override
+            public void close() {}
+        };
+
+        assertThatThrownBy(new Archive(careless)::prepare).hasMessageContaining("conditional writes");
     }
 
     @Test

@@ -39,6 +39,7 @@
     <aws.version>2.59.7</aws.version>
     <bucket4j.version>8.15.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <datasketches-memory.version>2.2.1</datasketches-memory.version>
     <datasketches.version>6.2.0</datasketches.version>
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -248,6 +249,12 @@
         <groupId>org.apache.datasketches</groupId>
         <artifactId>datasketches-java</artifactId>
         <version>${datasketches.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Version 3 refuses to run on Java 25 (ADR 0036). -->
+        <groupId>org.apache.datasketches</groupId>
+        <artifactId>datasketches-memory</artifactId>
+        <version>${datasketches-memory.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

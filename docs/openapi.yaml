@@ -779,6 +779,77 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/views:
+    post:
+      operationId: views
+      tags: [likes]
+      summary: Send views of posts, one on each line.
+      description: |
+        A caller with the scope `views:write` may name any viewers, in up to 10,000 lines. Other callers send only their
+        own views, in up to 200 lines. A view that comes twice counts once, so a call can always be repeated.
+        `docs/viewers.md` says more.
+      requestBody:
+        required: true
+        content:
+          application/x-ndjson:
+            schema:
+              description: lines of JSON; `contentSchema` describes one line
+              type: string
+              contentMediaType: application/x-ndjson
+              contentSchema:
+                $ref: "#/components/schemas/View"
+      responses:
+        "202":
+          description: the views are in memory; the node writes them after `views-interval`
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ViewsTaken"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/trending:
+    get:
+      operationId: trending
+      tags: [likes]
+      summary: The posts with the most likes in the last minute, in all regions.
+      description: |
+        Needs the scope `trending:read` under `auth jwt`, unless `trending-visibility` is `everyone`. Posts with hidden
+        counts are left out. `docs/viewers.md` says how exact the numbers are.
+      parameters:
+        - name: limit
+          in: query
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 100
+            default: 10
+      responses:
+        "200":
+          description: the posts, the most likes first
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Trending"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/me/liked:
     get:
       operationId: liked
@@ -2779,13 +2850,14 @@ components:
       description: >-
         What each post also gets. `reactions` adds `reactions`, `mine` and `several_reactions`. `comments` adds
         `comment_count` and `comments`, and allows at most 50 posts. `shares` adds `shares`, `shared` and `saved`.
+        `viewers` adds `viewers_approx`.
       style: form
       explode: false
       schema:
         type: array
         items:
           type: string
-          enum: [reactions, comments, shares]
+          enum: [reactions, comments, shares, viewers]
     postQuery:
       name: post
       in: query
@@ -3483,6 +3555,8 @@ components:
           $ref: "#/components/schemas/CommentCount"
         comments:
           $ref: "#/components/schemas/BestComments"
+        viewers_approx:
+          $ref: "#/components/schemas/Viewers"
         shares:
           $ref: "#/components/schemas/ShareCount"
         shared:
@@ -3851,6 +3925,8 @@ components:
           $ref: "#/components/schemas/CommentCount"
         comments:
           $ref: "#/components/schemas/BestComments"
+        viewers_approx:
+          $ref: "#/components/schemas/Viewers"
         shares:
           $ref: "#/components/schemas/ShareCount"
         shared:
@@ -4455,6 +4531,65 @@ components:
           description: the highest version; null if no tap was accepted
           type: [string, "null"]
           pattern: '^[0-9a-f]{16}@.+$'
+    View:
+      description: one line of views
+      type: object
+      required: [post]
+      additionalProperties: false
+      properties:
+        post:
+          $ref: "#/components/schemas/Id"
+        viewer:
+          description: any id for one person or device; it is not stored. The default is the caller's user.
+          $ref: "#/components/schemas/Id"
+    Viewers:
+      description: about how many people have seen the post; the standard error is 0.8 %. Missing if the count is hidden.
+      type: integer
+      format: int64
+      minimum: 0
+    ViewsTaken:
+      type: object
+      required: [accepted]
+      properties:
+        accepted:
+          description: the number of views in the call
+          type: integer
+    Trend:
+      type: object
+      required: [post]
+      properties:
+        post:
+          type: string
+        likes_per_minute:
+          description: the likes that were made in the minute before `until`, and are not taken back
+          type: integer
+          minimum: 1
+        change:
+          description: how many likes more than in the minute before that; negative for fewer
+          type: integer
+        hidden:
+          description: in place of the numbers, for a user who wants to see no counts
+          type: boolean
+          not: {const: false}
+    Trending:
+      type: object
+      required: [posts, until, complete, as_of, behind]
+      properties:
+        posts:
+          type: array
+          items:
+            $ref: "#/components/schemas/Trend"
+        until:
+          description: the end of the minute; it moves every 5 seconds
+          type: string
+          format: date-time
+        complete:
+          description: false in the first two minutes of a node; it may lack likes then, so `change` may be too high
+          type: boolean
+        as_of:
+          $ref: "#/components/schemas/AsOf"
+        behind:
+          $ref: "#/components/schemas/Behind"
     BatchedTap:
       description: one line of a batch
       type: object

@@ -185,6 +185,16 @@ groups:
           summary: "{{ $labels.instance }} sheds {{ $value | humanize }} a second: {{ $labels.reason }}"
           description: "Clients are told to try again. Check the disk and the processors of the node. Send clients elsewhere if it is the load."
           runbook_url: docs/operations.md#likewiseshedding
+      - alert: LikewiseViewsDropped
+        # One burst leaves the window before the alert fires.
+        expr: sum by (instance) (rate(likewise_views_dropped_total[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} drops views"
+          description: "No like is affected. The numbers of viewers are too low unless clients send their views again. If the node takes taps, raise views-memory-bytes or lower views-interval."
+          runbook_url: docs/operations.md#likewiseviewsdropped
       - alert: LikewiseLogNearLimit
         # A full log is normal if all peers have its records. So this fires only if a peer lacks records.
         expr: |

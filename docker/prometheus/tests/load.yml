@@ -99,3 +99,23 @@ tests:
               summary: 'shard 3 of us-1 takes more than three times as many taps as the others'
               description: "No like is affected. Look for a hot post. Do nothing as long as taps are answered quickly."
               runbook_url: docs/operations.md#likewiseshardimbalance
+  - name: views that are dropped again and again are told, and one burst is not
+    interval: 1m
+    input_series:
+      - series: 'likewise_views_dropped_total{instance="us-1"}'
+        values: '0+500x20'
+      - series: 'likewise_views_dropped_total{instance="eu-1"}'
+        values: '0 0 9000x18'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: LikewiseViewsDropped
+      - eval_time: 13m
+        alertname: LikewiseViewsDropped
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 drops views'
+              description: "No like is affected. The numbers of viewers are too low unless clients send their views again. If the node takes taps, raise views-memory-bytes or lower views-interval."
+              runbook_url: docs/operations.md#likewiseviewsdropped

@@ -9,6 +9,8 @@ import java.util.UUID;
  * @param member for a like, the user; see {@link Ids}
  */
 public record RegisterKey(Subject subject, String member) implements Comparable<RegisterKey> {
+    private static final String IMPORTED = "import-";
+
     /** The key of a user's like of a post. */
     public static RegisterKey like(String post, String user) {
         return new RegisterKey(Subject.post(post), user);
@@ -41,7 +43,12 @@ public record RegisterKey(Subject subject, String member) implements Comparable<
 
     /** The key for a sketch of viewers from an export. It depends on the bytes, so it replaces no other sketch. */
     public static RegisterKey importedSketch(String post, Body sketch) {
-        return new RegisterKey(Subject.viewers(post), "import-" + UUID.nameUUIDFromBytes(sketch.bytes()));
+        return new RegisterKey(Subject.viewers(post), IMPORTED + UUID.nameUUIDFromBytes(sketch.bytes()));
+    }
+
+    /** Whether {@link #importedSketch} has made this key. */
+    public boolean isImportedSketch() {
+        return subject.relation() == Relation.VIEWERS && member.startsWith(IMPORTED);
     }
 
     /** Whether this is the key of a {@linkplain #base base count}. */

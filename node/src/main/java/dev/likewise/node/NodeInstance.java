@@ -494,6 +494,7 @@ final class NodeInstance implements AutoCloseable {
         if (redis.isPresent()) {
             redis.get().drain(config.settings().serving().drainMillis());
         }
+        http.finishViews();
         if (!engine.drain(config.settings().serving().drainMillis())) {
             LOG.warn("Some taps are left without an answer");
         }

@@ -33,8 +33,8 @@ public final class DatedTaps {
     }
 
     /** As {@link #write}, for changes that depend on their registers. They get the time of day. */
-    public static void change(Taps taps, Map<RegisterKey, Change> all) throws InterruptedException {
-        submit(
+    public static List<TapResult> change(Taps taps, Map<RegisterKey, Change> all) throws InterruptedException {
+        return submit(
                 taps,
                 all.entrySet().stream()
                         .map(one -> new Pending(one.getKey(), one.getValue()))
@@ -60,7 +60,7 @@ public final class DatedTaps {
     public static final class NotWrittenException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        NotWrittenException(String why) {
+        public NotWrittenException(String why) {
             super(why, null, false, false);
         }
     }

@@ -28,6 +28,7 @@ public record Settings(
         JwtSettings jwt,
         VisitorSettings visitors,
         CommentSettings comments,
+        AudienceSettings audience,
         TlsSettings tls,
         EngineSettings engine,
         StoreSettings store,

@@ -99,7 +99,7 @@ public final class Engine implements Taps {
         refusals.add(Refusals.Reason.STARTING, "the node starts");
         pauses = new PauseWatch(clock::nanos);
         counters = new EngineCounters(placement.shards());
-        heat = new PostHeat(clock::ticks);
+        heat = new PostHeat(clock::ticks, clock::wallMicros);
         faults = new FaultLog(clock);
         views = new ShardViews(placement.shards());
         counts = new PublishedCounts(placement.shards(), settings.countCacheBytes());
@@ -426,6 +426,7 @@ public final class Engine implements Taps {
         }
         counters.durable(outcome);
         heat.add(outcome.replies());
+        outcome.commit().ifPresent(commit -> heat.addLikes(commit.registers()));
     }
 
     private void report(int shard, Fault fault) {

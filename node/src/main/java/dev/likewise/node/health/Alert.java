@@ -120,6 +120,12 @@ public enum Alert {
             SAFE,
             "Clients are told to try again.",
             "Check the disk and the processors of the node. Send clients elsewhere if it is the load."),
+    VIEWS_DROPPED(
+            WARNING,
+            "{} drops views",
+            SAFE,
+            "No like is affected. The numbers of viewers are too low unless clients send their views again.",
+            "If the node takes taps, raise views-memory-bytes or lower views-interval."),
     LOG_NEAR_LIMIT(
             WARNING,
             "the logs of {} are near their size limit, and a peer still needs them",

@@ -264,6 +264,9 @@ final class OwnChecks {
                         shed.label("reason"));
             }
         }
+        if (readings.growth("likewise_views_dropped_total") > 0) {
+            add(Alert.VIEWS_DROPPED, "", List.of(timings()), node);
+        }
         List<Reading> shards = readings.all("likewise_shard_taps_total").stream()
                 .sorted(Comparator.comparingDouble(readings::rate))
                 .toList();

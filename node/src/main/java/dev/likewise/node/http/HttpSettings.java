@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
@@ -34,6 +35,7 @@ import java.util.regex.Pattern;
  * @param followersMax the most clients that follow the events at once; more get 503
  * @param drainMillis how long running requests may take when the node stops
  * @param comments reactions, comments and the filter
+ * @param audience views and trending posts
  * @param insecure whether a port without authentication may listen on an address other than loopback
  */
 public record HttpSettings(
@@ -54,6 +56,7 @@ public record HttpSettings(
         AuthSettings auth,
         RateSettings rates,
         CommentSettings comments,
+        AudienceSettings audience,
         boolean insecure) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}");
     private static final int THREADS_MAX = 256;
@@ -103,6 +106,7 @@ public record HttpSettings(
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 
@@ -160,6 +164,7 @@ public record HttpSettings(
                         visitors.perHour(),
                         visitors.burst()),
                 config.settings().comments(),
+                config.settings().audience(),
                 access.insecure());
     }
 

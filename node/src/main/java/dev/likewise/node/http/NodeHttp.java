@@ -4,6 +4,7 @@ import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.admin.AdminApi;
+import dev.likewise.node.http.audience.AudienceApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
 import dev.likewise.node.http.comments.CommentsApi;
@@ -57,6 +58,7 @@ public final class NodeHttp implements AutoCloseable {
     private final LiveHub live;
     private final EventHub events;
     private final CommentsApi comments;
+    private final AudienceApi audience;
     private final CountWatch watch;
     private final HttpServer publicPort;
     private final HttpServer adminPort;
@@ -70,6 +72,7 @@ public final class NodeHttp implements AutoCloseable {
             LiveHub live,
             EventHub events,
             CommentsApi comments,
+            AudienceApi audience,
             CountWatch watch,
             HttpServer publicPort,
             HttpServer adminPort,
@@ -81,6 +84,7 @@ public final class NodeHttp implements AutoCloseable {
         this.live = live;
         this.events = events;
         this.comments = comments;
+        this.audience = audience;
         this.watch = watch;
         this.publicPort = publicPort;
         this.adminPort = adminPort;
@@ -124,6 +128,7 @@ public final class NodeHttp implements AutoCloseable {
         Services likes =
                 Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool, settings.comments());
         CommentsApi comments = new CommentsApi(backend, likes, rates, settings.comments());
+        AudienceApi audience = new AudienceApi(backend, likes, rates, settings.audience());
         LiveHub hub = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
         if (settings.auth().visitors().isPresent() && settings.corsOrigins().isEmpty()) {
@@ -166,8 +171,9 @@ public final class NodeHttp implements AutoCloseable {
                                                             rates,
                                                             cors,
                                                             settings.batchesMax(),
-                                                            comments.previews()),
-                                                    comments.routes()),
+                                                            comments.previews(),
+                                                            audience::viewers),
+                                                    with(comments.routes(), audience.routes())),
                                             likes,
                                             live,
                                             events,
@@ -186,14 +192,27 @@ public final class NodeHttp implements AutoCloseable {
             backend.reads().watch(watch);
             hub.start();
             events.start();
+            audience.start();
             return new NodeHttp(
-                    loops, pool, auth, rates, hub, events, comments, watch, open, admin, settings.drainMillis());
+                    loops,
+                    pool,
+                    auth,
+                    rates,
+                    hub,
+                    events,
+                    comments,
+                    audience,
+                    watch,
+                    open,
+                    admin,
+                    settings.drainMillis());
         } catch (IOException | RuntimeException e) {
             if (admin != null) {
                 admin.close();
             }
             hub.close();
             comments.close();
+            audience.close();
             likes.filter().close();
             events.close();
             auth.close();
@@ -306,6 +325,11 @@ public final class NodeHttp implements AutoCloseable {
         publicPort.giveNotice(millis);
     }
 
+    /** Takes no more views, and writes those that wait. Call it while the writers take taps. Blocks. */
+    public void finishViews() throws InterruptedException {
+        audience.finish(drainMillis);
+    }
+
     /**
      * Accepts no more clients and answers the running requests. The admin port stays open, to report that the node is
      * not ready. Blocks up to the drain timeout.
@@ -358,6 +382,7 @@ public final class NodeHttp implements AutoCloseable {
         adminPort.close();
         live.close();
         comments.close();
+        audience.close();
         live.services().filter().close();
         events.close();
         auth.close();

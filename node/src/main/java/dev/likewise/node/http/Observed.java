@@ -3,7 +3,6 @@ package dev.likewise.node.http;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
-import java.util.List;
 
 /**
  * What the HTTP side counts, and the measurements of the whole node that it shows.
@@ -13,7 +12,7 @@ import java.util.List;
 public record Observed(HttpCounters counters, RequestObserver requests, Scraper scraper, HotPosts hotPosts) {
     /** Measures nothing. */
     public static Observed nothing() {
-        return new Observed(new HttpCounters(), RequestObserver.NONE, Scraper.NONE, n -> List.of());
+        return new Observed(new HttpCounters(), RequestObserver.NONE, Scraper.NONE, HotPosts.NONE);
     }
 
     /**

@@ -35,6 +35,7 @@ final class TrafficMetrics {
         refused(out);
         live(out);
         redis(out);
+        views(out);
         caches(out);
         hotPosts(out);
         out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
@@ -112,6 +113,20 @@ final class TrafficMetrics {
                 .is(redis.commands().sum());
         out.counter("likewise_redis_dropped_total", "Redis connections closed for a limit or a protocol error.")
                 .is(redis.dropped().sum());
+    }
+
+    private void views(MetricWriter out) {
+        HttpCounters.ViewCounters views = counters.views();
+        out.counter("likewise_views_total", "Views of posts that this node has taken into its memory.")
+                .is(views.taken().sum());
+        out.counter("likewise_views_dropped_total", "Views that found no room in memory, or could not be written.")
+                .is(views.dropped().sum());
+        out.gauge("likewise_views_waiting_bytes", "Memory of the views that are not written yet.")
+                .is(views.waitingBytes().get());
+        out.counter(
+                        "likewise_views_written_bytes_total",
+                        "Bytes of the sketches of viewers that this node has written.")
+                .is(views.writtenBytes().sum());
     }
 
     private void caches(MetricWriter out) {

@@ -56,6 +56,7 @@ final class ConfigurationDocument {
             Map.entry(ServingSettings.class, "Serving HTTP"),
             Map.entry(LiveSettings.class, "Live counts"),
             Map.entry(CommentSettings.class, "Comments and reactions"),
+            Map.entry(AudienceSettings.class, "Viewers and trending posts"),
             Map.entry(LogSettings.class, "Logs"));
 
     private ConfigurationDocument() {}

@@ -2,14 +2,21 @@ package dev.likewise.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Stamp;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.HotPosts.HotPost;
+import dev.likewise.node.api.HotPosts.Trend;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome.Reply;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Commit.RegisterWrite;
+import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,8 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PostHeatTest {
+    private static final long START_MICROS = 1_800_000_000_000_000L;
+
     private final AtomicLong ticks = new AtomicLong(5_000);
-    private final PostHeat heat = new PostHeat(ticks::get);
+    private final PostHeat heat = new PostHeat(ticks::get, () -> START_MICROS + 1_000 * ticks.get());
 
     private static Reply tap(String post, TapResult.Kind kind) {
         Input.Tap tap = new Input.Tap(RegisterKey.like(post, "u"), true, HybridTimestamp.ZERO, 0);
@@ -89,5 +98,75 @@ class PostHeatTest {
 
         assertThat(heat.top(1)).extracting(HotPost::post).containsExactly("late");
         assertThat(heat.top(1).get(0).tapsPerSecond()).isBetween(49.0, 50.0);
+    }
+
+    /** A like that was made so many seconds after the start. */
+    private static Register likedAt(int second) {
+        HybridTimestamp time = HybridTimestamp.ofMicros(START_MICROS + 1_000_000L * second);
+        return CountingRule.tap(Register.NEVER, true, new Stamp(time, ReplicaId.of("us", "us-1", "0aa")));
+    }
+
+    private void write(RegisterKey key, Register before, Register after) {
+        heat.addLikes(List.of(new RegisterWrite(key, StoredRegister.of(before, 1), StoredRegister.of(after, 1))));
+    }
+
+    private void likes(String post, int second, int n) {
+        for (int user = 0; user < n; user++) {
+            write(RegisterKey.like(post, "u" + user), Register.NEVER, likedAt(second));
+        }
+    }
+
+    @Test
+    void aLikeCountsInTheMinuteOfItsDateHoweverLateItArrives() {
+        ticks.set(302_000);
+        likes("rising", 299, 30);
+        likes("rising", 240, 10);
+        likes("rising", 239, 4);
+        likes("rising", 180, 1);
+        likes("rising", 179, 100);
+        likes("falling", 250, 2);
+        likes("falling", 200, 50);
+        likes("over", 200, 500);
+        likes("running", 301, 7);
+        likes("future", 315, 9);
+
+        assertThat(heat.trends().posts()).containsExactly(new Trend("rising", 40, 5), new Trend("falling", 2, 50));
+        ticks.set(362_000);
+        assertThat(heat.trends().posts()).containsExactly(new Trend("running", 7, 0));
+    }
+
+    @Test
+    void onlyLikesOfPostsThatStillStandAreATrend() {
+        ticks.set(100_000);
+        likes("p", 90, 3);
+        likes("undone", 90, 1);
+        write(RegisterKey.like("p", "u0"), likedAt(90), likedAt(90));
+        write(RegisterKey.like("p", "u1"), likedAt(90), likedAt(30));
+        write(RegisterKey.like("undone", "u0"), likedAt(90), Register.NEVER);
+        write(RegisterKey.base("base"), Register.NEVER, likedAt(90));
+        write(RegisterKey.hideCount("flag"), Register.NEVER, likedAt(90));
+        write(new RegisterKey(Subject.likesOfComment("c"), "u0"), Register.NEVER, likedAt(90));
+
+        assertThat(heat.trends().posts()).containsExactly(new Trend("p", 2, 1));
+    }
+
+    @Test
+    void trendsAreCompleteAfterTwoWholeMinutes() {
+        ticks.set(124_000);
+        assertThat(heat.trends().complete()).isFalse();
+        ticks.set(125_000);
+        assertThat(heat.trends().complete()).isTrue();
+    }
+
+    @Test
+    void aTrendIsFoundAmongManyColdPosts() {
+        ticks.set(100_000);
+        for (int post = 0; post < 50_000; post++) {
+            likes("cold" + post, 90, 1);
+            likes("hot", 90, post % 100 == 0 ? 1 : 0);
+        }
+
+        assertThat(heat.trends().posts().get(0).post()).isEqualTo("hot");
+        assertThat(heat.trends().posts().get(0).likes()).isBetween(450L, 500L);
     }
 }

@@ -44,6 +44,7 @@ final class ApiCases {
                         VisitorCases.all(),
                         ReadCases.all(),
                         MarkCases.all(),
+                        AudienceCases.all(),
                         CommentCases.all(),
                         AdminCases.all())
                 .flatMap(cases -> cases);

@@ -135,7 +135,7 @@ final class EveryCall {
         return usesStore(operation)
                 && !reads(operation)
                 && !isAdmin(operation)
-                && !operation.template().equals("/v1/likes:batch");
+                && !List.of("/v1/likes:batch", "/v1/views").contains(operation.template());
     }
 
     /** The first calls of its address. */

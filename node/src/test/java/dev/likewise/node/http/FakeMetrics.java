@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -37,6 +38,14 @@ final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
     @Override
     public List<HotPost> top(int n) {
         return HOT.subList(0, Math.min(n, HOT.size()));
+    }
+
+    @Override
+    public Trends trends() {
+        return new Trends(
+                List.of(new Trend("p1", 700, 100), new Trend("p2", 30, 50)),
+                Instant.parse("2026-01-31T09:30:00Z"),
+                true);
     }
 
     @Override

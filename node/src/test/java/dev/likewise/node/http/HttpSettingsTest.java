@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
@@ -42,6 +43,7 @@ class HttpSettingsTest {
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 insecure);
     }
 
@@ -64,6 +66,7 @@ class HttpSettingsTest {
                 auth,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 

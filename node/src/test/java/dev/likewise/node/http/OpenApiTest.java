@@ -2,8 +2,10 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
+import dev.likewise.node.http.audience.AudienceApi;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.ClaimedCredentials;
 import dev.likewise.node.http.comments.CommentsApi;
@@ -122,12 +124,15 @@ class OpenApiTest {
                     backend, new ClaimedCredentials(), LikersVisibility.USERS, pool, CommentSettings.DEFAULT);
             RateLimits rates = new RateLimits(RateSettings.OFF, System::nanoTime);
             CommentsApi comments = new CommentsApi(backend, likes, rates, CommentSettings.DEFAULT);
+            AudienceApi audience = new AudienceApi(backend, likes, rates, AudienceSettings.DEFAULT);
             LiveApi live = new LiveApi(new LiveHub(likes, LiveSettings.DEFAULT), rates, Cors.NONE);
             assertThat(documented(false))
                     .isEqualTo(names(NodeHttp.publicRoutes(
                             Stream.concat(
-                                            LikesApi.routes(likes, rates, Cors.NONE, 1, comments.previews()).stream(),
-                                            comments.routes().stream())
+                                            LikesApi.routes(
+                                                    likes, rates, Cors.NONE, 1, comments.previews(), audience::viewers)
+                                                    .stream(),
+                                            Stream.concat(comments.routes().stream(), audience.routes().stream()))
                                     .toList(),
                             likes,
                             live,

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Reads of the public port and settings, as they go well and as only they can go wrong. */
 final class ReadCases {
     private static final String SESSION = "Likewise-Session";
-    private static final String WITH_ALL = "with=reactions,comments,shares";
+    private static final String WITH_ALL = "with=reactions,comments,shares,viewers";
     /** Where the lists of {@link Givens#likedByThree} go on behind u1 and behind p2. */
     private static final String LIKERS_CURSOR = "AXUxLMuL3dn6PNo";
 

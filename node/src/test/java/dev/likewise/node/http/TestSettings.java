@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
@@ -44,6 +45,7 @@ final class TestSettings {
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 
@@ -86,6 +88,7 @@ final class TestSettings {
                 auth,
                 rates,
                 comments,
+                AudienceSettings.DEFAULT,
                 false);
     }
 
@@ -110,6 +113,7 @@ final class TestSettings {
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 
@@ -142,6 +146,7 @@ final class TestSettings {
                 AuthSettings.NONE,
                 RateSettings.OFF,
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 
@@ -166,6 +171,7 @@ final class TestSettings {
                 plain.auth(),
                 plain.rates(),
                 CommentSettings.DEFAULT,
+                AudienceSettings.DEFAULT,
                 false);
     }
 

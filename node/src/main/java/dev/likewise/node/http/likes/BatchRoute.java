@@ -23,7 +23,6 @@ import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.TapOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -146,7 +145,7 @@ final class BatchRoute implements Route {
         void start(byte[] body, long arrivedAfter) {
             try {
                 int number = 0;
-                for (byte[] text : lines(body)) {
+                for (byte[] text : JsonFields.lines(body, LINES_MAX)) {
                     number++;
                     if (text.length > 0) {
                         read(number, text, arrivedAfter);
@@ -158,27 +157,6 @@ final class BatchRoute implements Route {
             }
             lastTaken = System.nanoTime();
             responder.executor().execute(this::proceed);
-        }
-
-        /** The lines without their ends. Blank lines count, so that numbers stay right. */
-        private static List<byte[]> lines(byte[] body) {
-            List<byte[]> lines = new ArrayList<>();
-            int from = 0;
-            while (from < body.length) {
-                int to = from;
-                while (to < body.length && body[to] != '\n') {
-                    to++;
-                }
-                if (lines.size() == LINES_MAX) {
-                    throw new ProblemException(
-                            ProblemType.CONTENT_TOO_LARGE,
-                            "the batch has more lines than " + LINES_MAX + ": send it in parts");
-                }
-                int end = to > from && body[to - 1] == '\r' ? to - 1 : to;
-                lines.add(Arrays.copyOfRange(body, from, end));
-                from = to + 1;
-            }
-            return lines;
         }
 
         private void read(int number, byte[] text, long arrivedAfter) {

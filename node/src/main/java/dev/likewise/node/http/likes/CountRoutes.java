@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * Counts of posts, and whether the user likes them.
@@ -41,7 +42,7 @@ final class CountRoutes {
     private static final String FIELD = "posts";
 
     private static final String WITH = "with";
-    private static final List<String> EXTRAS = List.of("reactions", "comments", "shares");
+    private static final List<String> EXTRAS = List.of("reactions", "comments", "shares", "viewers");
 
     /** The most posts of a call with comments. Each may need a first scan, and has up to 20 kB of text. */
     private static final int PREVIEWS_MAX = 50;
@@ -49,15 +50,17 @@ final class CountRoutes {
     private final Services services;
     private final MarkRoutes marks;
     private final LikesApi.Previews previews;
+    private final ToLongFunction<String> viewers;
     private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
 
     /** The members {@code as_of} and {@code behind}, encoded once for many answers. */
     private record FreshnessJson(Freshness freshness, String members) {}
 
-    CountRoutes(Services services, MarkRoutes marks, LikesApi.Previews previews) {
+    CountRoutes(Services services, MarkRoutes marks, LikesApi.Previews previews, ToLongFunction<String> viewers) {
         this.services = services;
         this.marks = marks;
         this.previews = previews;
+        this.viewers = viewers;
     }
 
     /** {@code GET /v1/posts/{post}/likes}: the count of one post, and its first likers. */
@@ -87,6 +90,12 @@ final class CountRoutes {
         }
         if (with.contains("shares")) {
             marks.shares(json, post, user);
+        }
+        if (with.contains("viewers")) {
+            long seen = viewers.applyAsLong(post);
+            if (!services.reader().isHidden(post, user)) {
+                json.plain(",\"viewers_approx\":").number(seen);
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /** The public port's routing table. */
@@ -37,13 +38,22 @@ public final class LikesApi {
         void write(JsonBytes json, String post, String user, Session session);
     }
 
-    /** All routes, in the order of the documentation. */
+    /**
+     * All routes, in the order of the documentation.
+     *
+     * @param viewers counts the viewers of a post; blocks for the disk
+     */
     public static List<RouteSpec> routes(
-            Services services, RateLimits rates, Cors cors, int batchesMax, Previews previews) {
+            Services services,
+            RateLimits rates,
+            Cors cors,
+            int batchesMax,
+            Previews previews,
+            ToLongFunction<String> viewers) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
         MarkRoutes marks = new MarkRoutes(services);
-        CountRoutes counts = new CountRoutes(services, marks, previews);
+        CountRoutes counts = new CountRoutes(services, marks, previews, viewers);
         ListRoutes lists = new ListRoutes(services);
         InspectRoutes inspect = new InspectRoutes(services);
         UnaryOperator<Route> atHome = read -> Forwarding.atHome(services.siblings(), read);

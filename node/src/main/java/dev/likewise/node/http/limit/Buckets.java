@@ -78,7 +78,13 @@ final class Buckets<K> {
 
     /** Takes one token and returns 0. If there is none, returns the seconds until the next one, at least 1. */
     int tryTake(K key) {
-        ConsumptionProbe probe = cache.get(key, missing -> full()).tryConsumeAndReturnRemaining(1);
+        return tryTake(key, 1);
+    }
+
+    /** As {@link #tryTake(Object)}, for several tokens. More tokens than a bucket holds need a full bucket. */
+    int tryTake(K key, int tokens) {
+        ConsumptionProbe probe = cache.get(key, missing -> full())
+                .tryConsumeAndReturnRemaining(Math.min(tokens, bandwidth.getCapacity()));
         if (probe.isConsumed()) {
             return 0;
         }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 
 /** The rate limits of the public port, by address and by user. Safe for all threads. */
 public final class RateLimits {
@@ -25,6 +26,8 @@ public final class RateLimits {
     private final Optional<Buckets<String>> users;
     private final Optional<NewVisitors> visitors;
     private final ClientAddress clients;
+    private final RateSettings settings;
+    private final LongSupplier nanos;
     private final Optional<Buckets<String>> commentsOfUsers;
     private final Optional<Buckets<Network>> commentsOfAddresses;
 
@@ -35,6 +38,8 @@ public final class RateLimits {
 
     /** @param nanos a monotonic clock */
     public RateLimits(RateSettings settings, CommentSettings comments, LongSupplier nanos) {
+        this.settings = settings;
+        this.nanos = nanos;
         clients = new ClientAddress(settings.trustedProxies());
         commentsOfUsers = perMinute("user", comments.userPerMinute(), settings, nanos);
         commentsOfAddresses = perMinute("address", comments.addressPerMinute(), settings, nanos);
@@ -100,16 +105,27 @@ public final class RateLimits {
      */
     public void countComment(Request request, String user) {
         // The user comes first, so that one refused user cannot use up the comments of a shared address.
-        commentsOfUsers.ifPresent(buckets -> requireToken(buckets.tryTake(user), "user"));
-        commentsOfAddresses.ifPresent(buckets ->
-                requireToken(buckets.tryTake(Network.of(clients.of(request.client(), request.headers()))), "address"));
+        commentsOfUsers.ifPresent(buckets -> requireToken(buckets.tryTake(user), "comments of this user"));
+        commentsOfAddresses.ifPresent(buckets -> requireToken(
+                buckets.tryTake(Network.of(clients.of(request.client(), request.headers()))),
+                "comments of this address"));
     }
 
-    private static void requireToken(int seconds, String whose) {
+    /**
+     * A new limit that counts some views of a user. It throws 429 if the user has sent too many.
+     *
+     * @param perMinute 0 for no limit
+     */
+    public ObjIntConsumer<String> forViews(int perMinute) {
+        Optional<Buckets<String>> limit = perMinute("user", perMinute, settings, nanos);
+        return (user, views) ->
+                limit.ifPresent(buckets -> requireToken(buckets.tryTake(user, views), "views of this user"));
+    }
+
+    private static void requireToken(int seconds, String what) {
         if (seconds > 0) {
             throw new ProblemException(
-                            ProblemType.TOO_MANY_REQUESTS,
-                            "too many comments of this " + whose + "; the next one in " + seconds + " s")
+                            ProblemType.TOO_MANY_REQUESTS, "too many " + what + "; the next one in " + seconds + " s")
                     .retryAfter(seconds)
                     .shed(ShedReason.RATE);
         }

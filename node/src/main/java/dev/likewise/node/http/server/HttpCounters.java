@@ -3,6 +3,7 @@ package dev.likewise.node.http.server;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param visitors what happened to visitors
  * @param comments what happened to comments
  * @param filter the calls of the filter hook
+ * @param views the views of posts
  */
 public record HttpCounters(
         TapCounters taps,
@@ -31,7 +33,8 @@ public record HttpCounters(
         RedisCounters redis,
         ReasonCounters<VisitorEvent> visitors,
         ReasonCounters<CommentEvent> comments,
-        ReasonCounters<FilterOutcome> filter) {
+        ReasonCounters<FilterOutcome> filter,
+        ViewCounters views) {
     /** All counters at 0. */
     public HttpCounters() {
         this(
@@ -44,8 +47,18 @@ public record HttpCounters(
                 new RedisCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()),
                 new ReasonCounters<>(VisitorEvent.class),
                 new ReasonCounters<>(CommentEvent.class),
-                new ReasonCounters<>(FilterOutcome.class));
+                new ReasonCounters<>(FilterOutcome.class),
+                new ViewCounters(new LongAdder(), new LongAdder(), new AtomicLong(), new LongAdder()));
     }
+
+    /**
+     * The views of posts.
+     *
+     * @param dropped views that found no room, or could not be written
+     * @param waitingBytes the memory of the views that are not written yet
+     * @param writtenBytes of sketches
+     */
+    public record ViewCounters(LongAdder taken, LongAdder dropped, AtomicLong waitingBytes, LongAdder writtenBytes) {}
 
     /**
      * Clients of the Redis protocol.

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,30 @@ public final class JsonFields {
             throw ProblemException.field(what, what + ": not JSON");
         }
         return new JsonFields(values);
+    }
+
+    /**
+     * The lines of a body, without their ends. Blank lines count, so that numbers stay right.
+     *
+     * @throws ProblemException 413 if there are more than {@code max}
+     */
+    public static List<byte[]> lines(byte[] body, int max) {
+        List<byte[]> lines = new ArrayList<>();
+        int from = 0;
+        while (from < body.length) {
+            int to = from;
+            while (to < body.length && body[to] != '\n') {
+                to++;
+            }
+            if (lines.size() == max) {
+                throw new ProblemException(
+                        ProblemType.CONTENT_TOO_LARGE, "the batch has more lines than " + max + ": send it in parts");
+            }
+            int end = to > from && body[to - 1] == '\r' ? to - 1 : to;
+            lines.add(Arrays.copyOfRange(body, from, end));
+            from = to + 1;
+        }
+        return lines;
     }
 
     private static Object value(JsonParser json, String name) throws IOException {

@@ -1,0 +1,190 @@
+package dev.likewise.node.http.audience;
+
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.api.HotPosts.Trend;
+import dev.likewise.node.api.HotPosts.Trends;
+import dev.likewise.node.config.AudienceSettings;
+import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.audience.WaitingViews.View;
+import dev.likewise.node.http.likes.Answers;
+import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.node.http.likes.LikesApi;
+import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.limit.RateLimits;
+import dev.likewise.node.http.server.HttpCounters.ViewCounters;
+import dev.likewise.node.http.server.JsonBytes;
+import dev.likewise.node.http.server.JsonFields;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Query;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
+
+/** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
+public final class AudienceApi implements AutoCloseable {
+    private static final String VIEWS_SCOPE = "views:write";
+    private static final String TRENDING_SCOPE = "trending:read";
+    private static final Set<String> FIELDS = Set.of("post", "viewer");
+    private static final int LINES_MAX = 10_000;
+    private static final int POSTS_DEFAULT = 10;
+    private static final int USUAL_BYTES = 1_024;
+
+    private final Services services;
+    private final HotPosts hot;
+    private final AudienceSettings settings;
+    private final ObjIntConsumer<String> viewsOfUsers;
+    private final StoredSketches stored;
+    private final WaitingViews waiting;
+
+    public AudienceApi(HttpBackend backend, Services services, RateLimits rates, AudienceSettings settings) {
+        ViewCounters counters = services.counters().views();
+        this.services = services;
+        this.hot = backend.observed().hotPosts();
+        this.settings = settings;
+        this.viewsOfUsers = rates.forViews(settings.userPerMinute());
+        this.stored = new StoredSketches(backend.taps(), backend.reads(), backend.view(), counters);
+        this.waiting = new WaitingViews(stored, settings, counters, backend.clock());
+    }
+
+    /** The routes of the public port. */
+    public List<RouteSpec> routes() {
+        return List.of(
+                LikesApi.onceJoined(
+                        services.view(), RouteSpec.changeWithLines(HttpMethod.POST, "/v1/views", new ViewsRoute())),
+                LikesApi.onceJoined(services.view(), RouteSpec.get("/v1/trending", this::trending)));
+    }
+
+    /** Begins to write views at the interval. */
+    public void start() {
+        waiting.start();
+    }
+
+    /** About how many people have seen a post, without the views that still wait in memory. Blocks for the disk. */
+    public long viewers(String post) {
+        return stored.estimate(post);
+    }
+
+    /** Takes no more views, and writes those that wait. Call it while the writers run. Blocks up to the limit. */
+    public void finish(long millis) throws InterruptedException {
+        waiting.finish(millis);
+    }
+
+    @Override
+    public void close() {
+        waiting.close();
+    }
+
+    /** {@code GET /v1/trending}. A post with a hidden count is left out, because its place would tell the count. */
+    private void trending(Request request, Responder responder) {
+        if (!settings.isTrendingPublic()) {
+            services.credentials().requireScope(request, TRENDING_SCOPE);
+        }
+        int limit = Cursor.limit(request, POSTS_DEFAULT, HotPosts.POSTS_MAX);
+        String user = request.caller().user();
+        services.respondFromDisk(responder, () -> {
+            Trends trends = hot.trends();
+            List<Trend> shown = trends.posts().stream()
+                    .filter(trend -> !services.reader().isHidden(trend.post(), null))
+                    .limit(limit)
+                    .toList();
+            JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"posts\":[");
+            for (int i = 0; i < shown.size(); i++) {
+                append(i == 0 ? json : json.raw(','), shown.get(i), user);
+            }
+            json.plain("],\"until\":").string(Answers.rfc3339(trends.until()));
+            json.plain(",\"complete\":").bool(trends.complete());
+            Answers.freshness(json, services.view().freshness()).raw('}');
+            return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, json);
+        });
+    }
+
+    private void append(JsonBytes json, Trend trend, String user) {
+        json.plain("{\"post\":").string(trend.post());
+        if (user != null && services.reader().isHidden(trend.post(), user)) {
+            // This user wants to see no counts.
+            json.plain(",\"hidden\":true}");
+        } else {
+            json.plain(",\"likes_per_minute\":").number(trend.likes());
+            json.plain(",\"change\":")
+                    .plain(Long.toString(trend.likes() - trend.likesBefore()))
+                    .raw('}');
+        }
+    }
+
+    /**
+     * {@code POST /v1/views}: one view on each line. A back end may name any viewers. Other callers send only their own
+     * views, so one account or visitor adds at most 1 to a post.
+     */
+    private final class ViewsRoute implements Route {
+        @Override
+        public void admit(Request request) {
+            if (services.credentials().areMissing(request)) {
+                throw services.credentials().missing();
+            }
+        }
+
+        @Override
+        public void handle(Request request, Responder responder) {
+            services.respondFromDisk(responder, () -> take(request));
+        }
+
+        private Response take(Request request) {
+            boolean backEnd = request.caller().has(VIEWS_SCOPE);
+            List<View> views = new ArrayList<>();
+            int number = 0;
+            for (byte[] line : JsonFields.lines(request.body(), backEnd ? LINES_MAX : LikesApi.POSTS_MAX)) {
+                number++;
+                if (line.length > 0) {
+                    views.add(view(request, number, line));
+                }
+            }
+            if (!backEnd && !views.isEmpty()) {
+                viewsOfUsers.accept(services.credentials().requireUser(request), views.size());
+            }
+            if (!waiting.add(views)) {
+                throw new ProblemException(
+                                ProblemType.OVERLOADED,
+                                "this node has no room for more views now; send all lines again, none counts twice")
+                        .retryAfter((int) Math.max(1, TimeUnit.MILLISECONDS.toSeconds(settings.intervalMillis())));
+            }
+            JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"accepted\":");
+            return Response.of(
+                    HttpResponseStatus.ACCEPTED,
+                    Answers.PRIVATE,
+                    json.number(views.size()).raw('}'));
+        }
+
+        private View view(Request request, int number, byte[] line) {
+            String post;
+            String viewer;
+            try {
+                JsonFields json = JsonFields.read(line);
+                json.requireOnly(FIELDS);
+                post = Query.checkedId("post", json.text("post"));
+                viewer = json.has("viewer") || request.caller().user() == null
+                        ? Query.checkedId("viewer", json.text("viewer"))
+                        : request.caller().user();
+                if (Subject.post(post).isLikesOfComment()) {
+                    throw ProblemException.field("post", "post: the id of a comment (expected: a post)");
+                }
+            } catch (ProblemException wrong) {
+                throw ProblemException.field("body", "line " + number + ": " + wrong.getMessage());
+            }
+            if (!viewer.equals(request.caller().user())) {
+                services.credentials().requireScope(request, VIEWS_SCOPE);
+            }
+            return new View(post, viewer);
+        }
+    }
+}

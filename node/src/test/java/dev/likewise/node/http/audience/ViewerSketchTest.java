@@ -1,0 +1,97 @@
+package dev.likewise.node.http.audience;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.likewise.crdt.Body;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ViewerSketchTest {
+    /** The viewers with these numbers. */
+    static ViewerSketch sketch(String post, int from, int to) {
+        ViewerSketch sketch = new ViewerSketch();
+        IntStream.range(from, to).forEach(viewer -> sketch.add(post, "viewer-" + viewer));
+        return sketch;
+    }
+
+    private static ViewerSketch stored(ViewerSketch sketch) {
+        return ViewerSketch.of(sketch.body().orElseThrow(), false).orElseThrow();
+    }
+
+    /** The library changes its form at 8 and at 1,537 viewers, and its estimator at about 10,000. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 8, 9, 1_000, 1_536, 1_537, 1_538, 3_000, 10_500, 40_000, 400_000})
+    void theNumberDependsOnlyOnTheViewers(int viewers) {
+        ViewerSketch whole = sketch("p", 0, viewers);
+        ViewerSketch first = stored(sketch("p", 0, viewers / 10));
+        ViewerSketch second = stored(sketch("p", viewers / 20, viewers / 2));
+        ViewerSketch third = stored(sketch("p", viewers / 3, viewers));
+
+        assertThat(List.of(
+                        stored(whole),
+                        ViewerSketch.union(List.of(first, second, third)),
+                        ViewerSketch.union(List.of(third, third, second, first)),
+                        stored(ViewerSketch.union(List.of(second, stored(ViewerSketch.union(List.of(first, third))))))))
+                .allSatisfy(same -> {
+                    assertThat(same.estimate()).isEqualTo(whole.estimate());
+                    assertThat(same.covers(whole) && whole.covers(same)).isTrue();
+                });
+        assertThat(whole.estimate()).isCloseTo(viewers, withinPercentage(2));
+        assertThat(whole.body().orElseThrow().size())
+                .isLessThan(Math.min(8_500, 16 + 4 * viewers + (viewers > 1_536 ? 8_500 : 0)));
+    }
+
+    @Test
+    void theStandardErrorIsBelowOnePercent() {
+        int viewers = 100_000;
+        double meanSquare = IntStream.range(0, 40)
+                .mapToDouble(post ->
+                        Math.pow((double) sketch("p" + post, 0, viewers).estimate() / viewers - 1, 2))
+                .average()
+                .orElseThrow();
+
+        assertThat(Math.sqrt(meanSquare)).isLessThan(0.01);
+    }
+
+    @Test
+    void aSketchCoversOnlyWhatItHas() {
+        assertThat(sketch("p", 0, 5).covers(sketch("p", 4, 6))).isFalse();
+        assertThat(sketch("p", 0, 5_000).covers(sketch("p", 4_990, 5_010))).isFalse();
+        assertThat(sketch("p", 0, 5_000).covers(sketch("p", 10, 20))).isTrue();
+        assertThat(ViewerSketch.union(List.of()).covers(sketch("p", 0, 1))).isFalse();
+    }
+
+    @Test
+    void theBytesNameNoViewerAndLinkNoPosts() {
+        Body body = sketch("p1", 0, 1).body().orElseThrow();
+
+        assertThat(new String(body.bytes(), StandardCharsets.ISO_8859_1)).doesNotContain("viewer");
+        assertThat(body).isNotEqualTo(sketch("p2", 0, 1).body().orElseThrow());
+    }
+
+    /** An import can bring any bytes. They must not make the reads and writes of a post fail. */
+    @Test
+    void damagedBytesAreRefusedOrHarmless() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int viewers : List.of(3, 100, 3_000)) {
+            ViewerSketch sound = sketch("p", 0, viewers);
+            for (int i = 0; i < 300; i++) {
+                byte[] bytes = sound.body().orElseThrow().bytes();
+                bytes[random.nextInt(Math.min(bytes.length, 48))] = (byte) random.nextInt();
+                ViewerSketch.of(Body.of(0, bytes), true).ifPresent(damaged -> {
+                    ViewerSketch union = ViewerSketch.union(List.of(damaged, sound));
+                    assertThat(damaged.estimate()).isNotNegative();
+                    assertThat(union.covers(sound)).isTrue();
+                    assertThat(union.body()).isPresent();
+                });
+            }
+        }
+        assertThat(ViewerSketch.of(Body.NONE, true)).isEmpty();
+    }
+}

@@ -23,7 +23,9 @@ import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.StatusCommand;
 import dev.likewise.cli.command.TapCommand;
 import dev.likewise.cli.command.TopCommand;
+import dev.likewise.cli.command.TrendingCommand;
 import dev.likewise.cli.command.VectorCommand;
+import dev.likewise.cli.command.ViewCommand;
 import dev.likewise.cli.command.WaitCommand;
 import dev.likewise.cli.consumer.archive.ArchiveCommand;
 import dev.likewise.cli.consumer.kafka.SinkCommand;
@@ -95,6 +97,8 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new LikedCommand(shell))
                 .addSubcommand(new ListCommand.Likers(shell))
                 .addSubcommand(new ListCommand.Likes(shell))
+                .addSubcommand(new ViewCommand(shell))
+                .addSubcommand(new TrendingCommand(shell))
                 .addSubcommand(new CommentCommand(shell))
                 .addSubcommand(new CommentsCommand(shell))
                 .addSubcommand(new ModerateCommand(shell))

@@ -54,6 +54,7 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
      * @param reactions how many users have each reaction; empty if the node does not say
      * @param mine the user's reactions
      * @param comments the number of visible top comments; 0 if the node does not say
+     * @param viewers about how many people have seen the post; 0 if the node does not say
      */
     public record Counted(
             long count,
@@ -63,7 +64,8 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
             Optional<Boolean> liked,
             Map<String, Long> reactions,
             List<String> mine,
-            long comments) {
+            long comments,
+            long viewers) {
         static Counted of(JsonObject json) {
             boolean hidden = json.optionalFlag("hidden");
             return new Counted(
@@ -74,7 +76,8 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
                     json.has("liked") ? Optional.of(json.flag("liked")) : Optional.empty(),
                     reactionsIn(json),
                     json.texts("mine"),
-                    json.has("comment_count") ? json.number("comment_count") : 0);
+                    json.has("comment_count") ? json.number("comment_count") : 0,
+                    json.has("viewers_approx") ? json.number("viewers_approx") : 0);
         }
 
         /** Whether the reactions say more than the count. They do not if all are plain likes. */
@@ -82,7 +85,7 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
             return !reactions.isEmpty() && !reactions.equals(Map.of(PLAIN_LIKE, count));
         }
 
-        /** The members as the node sent them; reactions and comments only if there are any. */
+        /** The members as the node sent them; reactions, comments and viewers only if there are any. */
         public Map<String, Object> json() {
             Map<String, Object> json = new LinkedHashMap<>();
             if (hidden) {
@@ -101,6 +104,9 @@ public record Counts(Map<String, Counted> posts, Optional<Instant> asOf, List<St
             }
             if (comments > 0) {
                 json.put("comment_count", comments);
+            }
+            if (viewers > 0) {
+                json.put("viewers_approx", viewers);
             }
             return json;
         }

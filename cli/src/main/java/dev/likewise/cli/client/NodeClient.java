@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The public port of one node. Safe for all threads. Every call blocks, throws {@link Unreachable} or {@link Refused},
@@ -101,7 +102,7 @@ public final class NodeClient implements AutoCloseable {
     /**
      * The same with the age of the last counts. Posts are in the body, because an id in a query cannot have a comma.
      *
-     * @param full whether to count reactions and comments too
+     * @param full whether to count reactions, comments and viewers too
      */
     public Answer<Counts> freshCounts(Who who, List<String> posts, boolean full) {
         int most = full ? LOOKUP_COMMENTED_POSTS_MAX : LOOKUP_POSTS_MAX;
@@ -110,13 +111,29 @@ public final class NodeClient implements AutoCloseable {
         for (int start = 0; start < posts.size(); start += most) {
             List<String> some = posts.subList(start, Math.min(posts.size(), start + most));
             HttpCall call = who.call("POST", "v1", "likes:lookup").withJson(JsonText.of(Map.of("posts", some)));
-            last = caller.send(full ? call.withQuery("with", "reactions,comments") : call, Counts::of);
+            last = caller.send(full ? call.withQuery("with", "reactions,comments,viewers") : call, Counts::of);
             all.putAll(last.value().posts());
         }
         if (last == null) {
             throw new IllegalArgumentException("posts: none (expected: at least one)");
         }
         return last.map(counts -> new Counts(all, counts.asOf(), counts.behind()));
+    }
+
+    /** The posts with the most likes in the last minute, as {@code GET /v1/trending} says. */
+    public Answer<List<JsonObject>> trending(Who who, int limit) {
+        return caller.send(
+                who.call("GET", "v1", "trending").withQuery("limit", Integer.toString(limit)),
+                json -> json.list("posts"));
+    }
+
+    /** Sends the user's views of posts, and returns how many the node has taken. */
+    public Answer<Long> view(Who who, List<String> posts) {
+        String lines = posts.stream()
+                .map(post -> JsonText.of(Map.of("post", post)) + "\n")
+                .collect(Collectors.joining());
+        HttpCall call = who.call("POST", "v1", "views").withLines(lines.getBytes(StandardCharsets.UTF_8));
+        return caller.send(call, json -> json.number("accepted"));
     }
 
     /** Which posts a known user likes. */

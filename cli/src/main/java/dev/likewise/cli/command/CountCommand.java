@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise count}. */
 @Command(
         name = "count",
-        description = "Shows the like counts of posts, from the nearest node. Also shows reactions and the number of"
-                + " comments, if there are any.",
+        description = "Shows the like counts of posts, from the nearest node. Also shows reactions and the numbers of"
+                + " comments and viewers, if there are any.",
         footer = {
             "",
             "-q prints only the numbers of likes, one per line.",
@@ -118,7 +118,7 @@ public final class CountCommand extends ClientCommand {
         }
     }
 
-    /** Has the columns for reactions and comments only if some post has any. */
+    /** Has the columns for reactions, comments and viewers only if some post has any. */
     private static Table table(Map<String, Counted> counts, boolean withLiked) {
         Map<String, Function<Counted, Object>> columns = new LinkedHashMap<>();
         columns.put("COUNT", counted -> counted.hidden() ? "hidden" : (Object) counted.count());
@@ -128,6 +128,9 @@ public final class CountCommand extends ClientCommand {
         }
         if (counts.values().stream().anyMatch(counted -> counted.comments() > 0)) {
             columns.put("COMMENTS", Counted::comments);
+        }
+        if (counts.values().stream().anyMatch(counted -> counted.viewers() > 0)) {
+            columns.put("~VIEWERS", counted -> counted.hidden() ? "hidden" : (Object) counted.viewers());
         }
         if (counts.values().stream().anyMatch(Counted::hasReactions)) {
             columns.put("REACTIONS", counted -> reactions(counted.reactions()));

@@ -40,7 +40,7 @@ class DemoHistoryTest {
                 true,
                 changed,
                 false,
-                new Counted(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0),
+                new Counted(1, "1", false, false, Optional.empty(), Map.of(), List.of(), 0, 0),
                 version,
                 "node");
     }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -98,8 +99,8 @@ final class WaitingViews implements AutoCloseable {
         return POST_BYTES + 2L * fresh.post().length() + fresh.sketch().bytes();
     }
 
-    /** Writes all that waits now, and tidies the posts of the round before. */
-    private void round() {
+    /** Writes all that waits now, and tidies the posts of the round before. One thread at a time; blocks. */
+    void round() {
         try {
             List<String> before = written;
             written = new ArrayList<>();
@@ -148,7 +149,12 @@ final class WaitingViews implements AutoCloseable {
         synchronized (this) {
             finishing = true;
         }
-        thread.execute(this::round);
+        try {
+            thread.execute(this::round);
+        } catch (RejectedExecutionException e) {
+            // The node has ended already, because its replica starts over.
+            return;
+        }
         thread.shutdown();
         thread.awaitTermination(millis, TimeUnit.MILLISECONDS);
         if (counters.waitingBytes().get() > 0) {

@@ -15,10 +15,12 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
+import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.replication.replica.Input.Dated;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -95,12 +97,40 @@ class StoredSketchesTest {
         add(eu, 10, 20);
         add(us, 20, 30);
         heal(eu, "us");
-        everywhere(30, 2);
 
-        at(eu).tidy(List.of(post));
-        assertThat(sketches(eu, post)).as("us has the newest sketch").hasSize(2);
-        at(us).tidy(List.of(post));
-        everywhere(30, 1);
+        everywhere(30, 2);
+    }
+
+    @Test
+    void theRoundAfterTheLastWriteLeavesOneSketch() throws Exception {
+        try (WaitingViews views =
+                new WaitingViews(at(us), AudienceSettings.DEFAULT, new HttpCounters().views(), Clock.systemUTC())) {
+            cut(eu, "us");
+            add(eu, 0, 10);
+            views.add(List.of(new WaitingViews.View(post, "another")));
+            views.round();
+            heal(eu, "us");
+            everywhere(11, 2);
+
+            at(eu).tidy(List.of(post));
+            assertThat(sketches(eu, post)).as("us has the newest sketch").hasSize(2);
+            views.round();
+            everywhere(11, 1);
+        }
+    }
+
+    @Test
+    void aRoundWritesMorePostsThanOneGroup() {
+        HttpCounters.ViewCounters counters = new HttpCounters().views();
+        List<String> posts = IntStream.range(0, 300).mapToObj(i -> post + i).toList();
+        try (WaitingViews views = new WaitingViews(at(us), AudienceSettings.DEFAULT, counters, Clock.systemUTC())) {
+            views.add(
+                    posts.stream().map(one -> new WaitingViews.View(one, "ann")).toList());
+            views.round();
+        }
+
+        assertThat(posts).allSatisfy(one -> assertThat(at(us).estimate(one)).isEqualTo(1));
+        assertThat(counters.waitingBytes()).hasValue(0);
     }
 
     @Test

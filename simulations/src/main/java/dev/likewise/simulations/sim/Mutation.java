@@ -133,7 +133,7 @@ enum Mutation {
         }
     },
     /** A consumer of the cluster's changes makes no export after a replica is retired. */
-    RETIREMENT_UNTOLD(null, Course.DISASTERS) {
+    RETIREMENT_UNTOLD(null, Course.DISASTERS, 100, "") {
         @Override
         MemberTable membersForConsumers(MemberTable right) {
             MemberTable told = MemberTable.EMPTY;

@@ -414,7 +414,7 @@ paths:
       description: |
         Any node serves the writes of all nodes, and a cursor is valid at every node. Of two lines with one key, keep the
         one with the larger `version`. A line with a count replaces the count.
-        Needs the scope `events:read` under `auth jwt`, or `archive:read` for `everything`.
+        Needs the scope `events:read` under `auth jwt`, or `events:everything` for `everything`.
       parameters:
         - name: of
           in: query
@@ -465,7 +465,7 @@ paths:
       description: |
         Read pages until `Likewise-More` is false. The cursor of that page is for `/v1/changes`. The lines replace all
         that the consumer knew.
-        Needs the scope `events:read` under `auth jwt`, or `archive:read` for `everything`.
+        Needs the scope `events:read` under `auth jwt`, or `events:everything` for `everything`.
       parameters:
         - name: of
           in: query

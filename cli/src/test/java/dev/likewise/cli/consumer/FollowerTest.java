@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Refused;
 import dev.likewise.cli.client.Who;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -196,7 +198,7 @@ class FollowerTest {
     }
 
     @Test
-    void aWrongTokenEndsTheFollowerAtItsStart() throws Exception {
+    void aWrongTokenEndsTheFollowerAtItsStartAndEverythingHasItsOwnScope() throws Exception {
         Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
         Path settings = Files.writeString(dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret);
         Node us = cluster.start(cluster.config("us").with("found", "true").with("config", settings.toString()));
@@ -207,7 +209,20 @@ class FollowerTest {
             assertThatThrownBy(() -> anonymous.run(ledger))
                     .isInstanceOf(Refused.class)
                     .hasMessageContaining("--token-file");
+            Who reader = withScope(secret, "events:read");
+            assertThat(client.export(reader, Optional.empty(), false).more()).isFalse();
+            assertThatThrownBy(() -> client.export(reader, Optional.empty(), true))
+                    .hasMessageContaining("events:everything");
+            assertThatThrownBy(() -> client.changes(reader, "0", true)).hasMessageContaining("events:everything");
+            assertThat(client.changes(withScope(secret, "events:everything"), "0", true)
+                            .changes())
+                    .isEmpty();
         }
+    }
+
+    private static Who withScope(Path secret, String scope) {
+        CommandRun made = CommandRun.of("token", "--user", "app", "--scope", scope, "--secret-file", secret.toString());
+        return new Who(Optional.empty(), Optional.of(made.out().trim()), Optional.empty());
     }
 
     private void follow(Node... nodes) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = {
             "Writes exports and all changes as compressed files into a directory or an S3 bucket, until it is stopped."
                     + " 'likewise import' rebuilds a cluster from them.",
-            "It needs no disk of its own, and may be killed at any time. The AWS SDK finds the credentials, for"
+            "It needs the scope events:everything and no disk of its own, and may be killed at any time. The AWS SDK finds the credentials, for"
                     + " instance in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY."
         },
         footer = {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         description = "Tells authors of new likes, by webhook or Kafka: one message for a post, which it updates.",
         footer = {
             "",
-            "The command runs until Ctrl-C, and needs the scope events:read. Run one for the whole cluster. Likes"
+            "The command runs until Ctrl-C, and needs the scope events:everything. Run one for the whole cluster. Likes"
                     + " from before its first start make no messages. After a restart with the same --data, no"
                     + " message is lost. A webhook may get one twice, with the same webhook-id.",
             "",

@@ -57,7 +57,7 @@ public final class ClusterRoutes {
         LIKES(EventsRoute.SCOPE),
         COUNTS(EventsRoute.SCOPE),
         /** Has the texts of comments, and what users keep to themselves. */
-        EVERYTHING("archive:read");
+        EVERYTHING("events:everything");
 
         private final String scope;
 

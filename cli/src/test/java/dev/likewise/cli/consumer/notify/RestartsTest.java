@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random taps, and a notifier that is killed at random points: between two batches, and within a batch. A plain model
+ * Random taps, and a notifier that is killed at random points: between two batches, within a batch, and just after a delivery. A plain model
  * says what the receiver must have at the end. {@code -Dseeds=200} makes a long run.
  */
 class RestartsTest {
@@ -60,17 +60,16 @@ class RestartsTest {
         Random random = new Random(seed);
         try (Stage stage = new Stage(dir, POLICY)) {
             stage.export(List.of());
-            stage.beforeCommit = () -> {
-                if (random.nextInt(150) == 0) {
-                    throw new Killed();
-                }
-            };
+            stage.beforeCommit = () -> killOneIn(300, random);
+            stage.afterSend = () -> killOneIn(15, random);
             for (int round = 0; round < ROUNDS; round++) {
+                stage.receiverIsDown(round / 20 % 3 == 1);
                 tap(stage, random);
                 work(stage, random);
                 stage.skip(Duration.ofMillis(random.nextInt(50) == 0 ? 600_000 : random.nextInt(4_000)));
             }
             stage.beforeCommit = () -> {};
+            stage.afterSend = () -> {};
             stage.receiverIsDown(false);
             stage.pass(Duration.ofHours(6));
             lasting.addAll(likes.keySet());
@@ -101,20 +100,24 @@ class RestartsTest {
 
     /** Reads the feed to its end, in spite of kills, and rests a few times. */
     private void work(Stage stage, Random random) {
-        stage.receiverIsDown(random.nextInt(4) == 0);
         for (int rests = random.nextInt(3); rests >= 0; ) {
             try {
                 if (!stage.readPage(1 + random.nextInt(3))) {
                     stage.rest();
                     rests--;
                 }
-                if (random.nextInt(80) == 0) {
-                    throw new Killed();
-                }
+                killOneIn(150, random);
             } catch (Killed e) {
                 kills++;
+                stage.skip(Duration.ofMillis(random.nextInt(3_000)));
                 stage.restart();
             }
+        }
+    }
+
+    private static void killOneIn(int calls, Random random) {
+        if (random.nextInt(calls) == 0) {
+            throw new Killed();
         }
     }
 

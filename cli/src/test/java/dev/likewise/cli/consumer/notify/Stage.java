@@ -38,6 +38,8 @@ final class Stage implements AutoCloseable, Way, Notifier.Reading {
     int outboxMax = 1000;
     /** Runs within each batch, after the moves and before the commit. */
     Runnable beforeCommit = () -> {};
+    /** Runs when the way has got a delivery. The batch of that moment is not committed yet. */
+    Runnable afterSend = () -> {};
     /** Is asked while the notifier waits for room. */
     BooleanSupplier waitsOn = () -> false;
 
@@ -195,6 +197,7 @@ final class Stage implements AutoCloseable, Way, Notifier.Reading {
         } else {
             deliver.run();
         }
+        afterSend.run();
     }
 
     @Override

@@ -155,7 +155,7 @@
   </build>
 
   <profiles>
-    <!-- The browser harness; a quick build has no test jar of it. -->
+    <!-- The browser harness and TestCluster; a quick build has no test jar of them. -->
     <profile>
       <id>browser</id>
       <activation>

@@ -192,6 +192,7 @@
             <configuration>
               <includes>
                 <include>dev/likewise/node/browser/**</include>
+                <include>dev/likewise/node/TestCluster*</include>
               </includes>
               <excludes>
                 <exclude>**/*Test.class</exclude>

@@ -179,7 +179,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The test jar shares the browser harness with other modules. It leaves out the tests. -->
+      <!-- The test jar shares the browser harness and TestCluster with other modules. It leaves out the tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -266,11 +267,16 @@ class KillTest {
                     "--data=" + dir.resolve(name + disk));
         }
 
+        /** Whether this sink has the turn, and has committed. Kills that come sooner would let nothing get through. */
         boolean works() {
             try (InputStream in =
                     URI.create("http://" + metrics + "/metrics").toURL().openStream()) {
-                return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                        .contains("likewise_sink_active{consumer=\"kafka\",topic=\"likes\"} 1");
+                List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .toList();
+                return Stream.of("active", "transaction_seconds_count")
+                        .allMatch(name -> lines.stream()
+                                .anyMatch(line -> line.matches("likewise_sink_" + name + "\\S* [1-9].*")));
             } catch (IOException notListening) {
                 return false;
             }

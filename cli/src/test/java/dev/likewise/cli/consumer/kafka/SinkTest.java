@@ -225,6 +225,8 @@ class SinkTest {
                 wake.join();
             }
         });
+        // Else the broker would abort the zombie's transaction after a minute, also without a fence.
+        settings.put("transaction.timeout.ms", 900_000);
         Running zombie = start("a");
         readers.awaitExport();
         try {

@@ -51,7 +51,7 @@ public final class Eraser implements Erasures, AutoCloseable {
     private static final long LOOK_MILLIS = 250;
     private static final long STOP_SECONDS = 10;
 
-    /** A pass that leaves orders open is followed by a pause this many times as long. A cut may last for days. */
+    /** While a region is behind, a pass is followed by a pause this many times as long. A cut may last for days. */
     private static final int PAUSE_FACTOR = 10;
 
     /** A peer whose clock is far ahead keeps an order open for at most this long. */
@@ -186,7 +186,8 @@ public final class Eraser implements Erasures, AutoCloseable {
 
     private void passIfDue() {
         long began = clock.ticks();
-        if (began < passAt || engine.refusal().isPresent()) {
+        boolean pauses = began < passAt && !engine.freshness().behind().isEmpty();
+        if (pauses || engine.refusal().isPresent()) {
             return;
         }
         long due = passAt;
@@ -205,8 +206,7 @@ public final class Eraser implements Erasures, AutoCloseable {
         }
         // A new order has moved the time, and must not wait.
         if (passAt == due) {
-            passAt = clock.ticks()
-                    + (engine.freshness().behind().isEmpty() ? 0 : PAUSE_FACTOR * (clock.ticks() - began));
+            passAt = clock.ticks() + PAUSE_FACTOR * (clock.ticks() - began);
         }
     }
 

@@ -20,14 +20,14 @@ import picocli.CommandLine.Option;
 /** {@code likewise events}. */
 @Command(
         name = "events",
-        description = "Prints what a node has counted, as events in log order: one JSON object per line, each"
-                + " once. The deltas of a post from all nodes add up to its count.",
+        description = "Prints one JSON object per line: with --of, the changes of the whole cluster. Without it,"
+                + " what one node has counted, as deltas; those of all nodes add up to a post's count.",
         footer = {
             "",
-            "Each node has its own events and cursors, also within a region. Run the command once for each node,"
+            "Without --of, each node has its own events and cursors, also within a region. Run the command once for each node,"
                     + " with the node's own address, not a load balancer's.",
             "",
-            "With --of, any node prints the changes of the whole cluster instead. After each page comes a line with"
+            "With --of, any node will do, and a line says a state, not a delta. After each page comes a line with"
                     + " only a cursor. It is valid at every node.",
             "",
             "To continue, give --after the cursor of the last event that you handled. --follow waits"

@@ -270,8 +270,10 @@ public final class ImportCommand extends ClientCommand {
             throw Failure.usage("the input has no likes: did the dump fail?");
         }
         String columns = options.columns().used();
-        output.note("read " + Text.count(contents.lines(), "line") + " as " + contents.format()
-                + (columns.isEmpty() ? "" : ": " + columns));
+        String how = ArchiveOptions.isArchive(input)
+                ? " from the archive"
+                : " as " + contents.format() + (columns.isEmpty() ? "" : ": " + columns);
+        output.note("read " + Text.count(contents.lines(), "line") + how);
         if (contents.undated() > 0) {
             output.note("the time of the dump, " + Dates.text(options.dumpedMicros()) + ", is the date of "
                     + Text.count(contents.undated(), "line") + (asOf == null ? " (change it with --as-of)" : ""));
@@ -310,7 +312,7 @@ public final class ImportCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(report.json(faults.isEmpty()));
         } else {
-            output.table(report.table(dryRun));
+            output.table(report.table(dryRun, !ArchiveOptions.isArchive(input)));
             output.verdict(faults.isEmpty(), verdict(report, faults));
         }
         return faults.isEmpty() ? ExitCode.OK : ExitCode.NO;
@@ -371,7 +373,8 @@ public final class ImportCommand extends ClientCommand {
                     .orElse(0);
         }
 
-        Table table(boolean dryRun) {
+        /** @param hasLines whether the user has a file in which to look lines up */
+        Table table(boolean dryRun, boolean hasLines) {
             List<String> headings = new ArrayList<>(List.of("LINES"));
             headings.addAll(names);
             headings.add("");
@@ -381,7 +384,7 @@ public final class ImportCommand extends ClientCommand {
                     List<Object> cells = new ArrayList<>(List.of(words(outcome, dryRun)));
                     found.tallies().forEach(tally -> cells.add(tally.count(outcome)));
                     boolean usual = outcome == Outcome.ADDED || outcome == Outcome.THERE;
-                    cells.add(usual ? "" : examples(outcome));
+                    cells.add(usual || !hasLines ? "" : examples(outcome));
                     table.row(cells);
                 }
             }

@@ -137,7 +137,8 @@ public final class ClusterReader {
      */
     public Page page(ClusterPosition after, int limit) {
         if (isOfLostData(after)) {
-            throw new GoneException("a cursor of data that this node has lost");
+            throw new GoneException(
+                    "a cursor of data that this node does not have: of an older disk, or of another cluster");
         }
         List<ShardLog> unseen = unseen(after);
         if (!after.hasClosedLogsOf(end()) && unseen.stream().noneMatch(log -> retired.contains(log.origin()))) {

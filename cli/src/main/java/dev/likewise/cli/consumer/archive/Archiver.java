@@ -132,6 +132,7 @@ final class Archiver implements FeedConsumer {
     void run() throws IOException {
         archive.prepare();
         beginAt(archive.newest());
+        LOG.info("Archiving to {}, which has {} commits", archive.target(), head.number());
         while (!follower.isStopped()) {
             try {
                 follower.run(this);
@@ -142,6 +143,7 @@ final class Archiver implements FeedConsumer {
                 standBy();
             }
         }
+        LOG.info("Stopped after commit {}", head.number());
     }
 
     private void beginAt(Commit newest) {

@@ -185,7 +185,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
                     outboxes.forEach(outbox -> outbox.add(batch, number, notification));
                     messages.get(notification.type()).increment();
                 },
-                outcome -> likes.get(outcome).increment());
+                this::count);
         moves.forEach(rules::moved);
         if (isExport || reading.isCaughtUp()) {
             caughtUpAtMillis = now;
@@ -195,6 +195,13 @@ final class Notifier implements FeedConsumer, AutoCloseable {
             rows.takeDue(now, TIMERS_A_BATCH, this::hasRoom, rules::due);
         }
         timersFromMillis = rows.store();
+    }
+
+    private void count(Outcome outcome) {
+        if (outcome == Outcome.NO_AUTHOR && likes.get(outcome).count() == 0) {
+            LOG.warn("Likes of posts without an author make no message. Set it with PUT /v1/posts/POST/settings");
+        }
+        likes.get(outcome).increment();
     }
 
     private boolean hasRoom() {

@@ -142,9 +142,11 @@ public final class ClusterRoutes {
         Of of = of(request);
         int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
         Optional<ExportPlace> after = Optional.ofNullable(request.query().text(AFTER))
-                .map(text -> open(exportOf(of), text, bytes -> ExportPlace.readFrom(bytes, shards))
-                        .orElseThrow(
-                                () -> unknown("the Likewise-Cursor of the page before, with the same of, or none")));
+                .map(
+                        text -> open(exportOf(of), text, bytes -> ExportPlace.readFrom(bytes, shards))
+                                .orElseThrow(
+                                        () -> unknown(
+                                                "the Likewise-Cursor of the page before, or none; the cursor of the last page is for /v1/changes")));
         services.credentials().requireScope(request, of.scope);
         services.pool().runBulk(responder, () -> responder.respond(read(reader -> export(reader, of, after, limit))));
     }
@@ -173,17 +175,19 @@ public final class ClusterRoutes {
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>();
         ExportPlace at = from;
-        // A page has rows of one shard. It passes over the shards that have no more.
-        for (boolean hasRead = false; !hasRead && at.shard() < shards; ) {
-            List<KeyedRegister> rows = reader.registers(at.shard(), at.after(), limit);
+        // Likes fill a page from several shards. Other registers have bodies, which one read bounds by their bytes.
+        int enough = of == Of.LIKES ? limit : 1;
+        for (int read = 0; read < enough && at.shard() < shards; ) {
+            List<KeyedRegister> rows = reader.registers(at.shard(), at.after(), limit - read);
             for (KeyedRegister row : rows) {
                 if (of.has(row.key().subject())) {
                     changes.add(change("", at.shard(), row.key(), row.stored().register(), authors));
                 }
             }
-            hasRead = !rows.isEmpty();
-            RegisterKey last = hasRead ? rows.get(rows.size() - 1).key() : null;
-            boolean goesOn = hasRead && (of == Of.EVERYTHING || last.subject().relation() == Relation.LIKE);
+            read += rows.size();
+            RegisterKey last = rows.isEmpty() ? null : rows.get(rows.size() - 1).key();
+            boolean goesOn =
+                    last != null && (of == Of.EVERYTHING || last.subject().relation() == Relation.LIKE);
             at = goesOn ? at.after(last) : new ExportPlace(at.changes(), at.shard() + 1, Optional.empty());
         }
         return exportPage(Change.encode(changes), of, at);
@@ -258,7 +262,8 @@ public final class ClusterRoutes {
     }
 
     private static ProblemException unknown(String expected) {
-        return ProblemException.field(AFTER, "after: not a cursor of this cluster (expected: " + expected + ")");
+        return ProblemException.field(
+                AFTER, "after: not a cursor of this route and cluster (expected: " + expected + ")");
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.likewise.crdt.Body;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -79,19 +81,43 @@ class ViewerSketchTest {
     @Test
     void damagedBytesAreRefusedOrHarmless() {
         SplittableRandom random = new SplittableRandom(1);
-        for (int viewers : List.of(3, 100, 3_000)) {
+        for (int viewers : List.of(1, 7, 8, 100, 1_536, 3_000, 400_000)) {
             ViewerSketch sound = sketch("p", 0, viewers);
-            for (int i = 0; i < 300; i++) {
+            ViewerSketch united = ViewerSketch.union(List.of(sound, sketch("p", 0, 1)));
+            for (ViewerSketch exported : List.of(sound, united)) {
+                assertThat(ViewerSketch.of(exported.body().orElseThrow(), true).map(ViewerSketch::estimate))
+                        .as("%d viewers", viewers)
+                        .contains(sound.estimate());
+            }
+            for (int i = 0; i < Integer.getInteger("damages", 300); i++) {
                 byte[] bytes = sound.body().orElseThrow().bytes();
-                bytes[random.nextInt(Math.min(bytes.length, 48))] = (byte) random.nextInt();
+                for (int left = random.nextInt(3); left >= 0; left--) {
+                    int within = random.nextBoolean() ? Math.min(bytes.length, 48) : bytes.length;
+                    bytes[random.nextInt(within)] = (byte) random.nextInt(random.nextBoolean() ? 32 : 256);
+                }
                 ViewerSketch.of(Body.of(0, bytes), true).ifPresent(damaged -> {
                     ViewerSketch union = ViewerSketch.union(List.of(damaged, sound));
                     assertThat(damaged.estimate()).isNotNegative();
+                    assertThat(damaged.covers(damaged)).isTrue();
                     assertThat(union.covers(sound)).isTrue();
                     assertThat(union.body()).isPresent();
                 });
             }
         }
         assertThat(ViewerSketch.of(Body.NONE, true)).isEmpty();
+    }
+
+    /** A table with 32 entries whose header counts 10. The library then wrote beyond its array. */
+    @Test
+    void aSketchThatIsNotCompactIsRefused() {
+        ByteBuffer bytes = ByteBuffer.allocate(12 + 32 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.put(new byte[] {3, 1, 7, 14, 5, 0, 0, 1}).putInt(10);
+        for (int slot = 0; slot < 32; slot++) {
+            bytes.putInt(1 << 26 | (64 + slot));
+        }
+
+        assertThat(ViewerSketch.of(Body.of(0, bytes.array()), true)).isEmpty();
+        assertThat(ViewerSketch.of(Body.of(0, bytes.putInt(8, 32).array()), true))
+                .isEmpty();
     }
 }

@@ -3083,6 +3083,11 @@ components:
           description: the cursor for the next request
           schema:
             type: string
+        Likewise-Behind-Cursor:
+          description: this node lacks changes that you have read elsewhere, so its export would be older than your data; not with `of=counts`
+          schema:
+            type: string
+            const: "true"
         Likewise-Replicas:
           description: only in an export; a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
           schema:

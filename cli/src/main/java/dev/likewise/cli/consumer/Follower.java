@@ -38,6 +38,7 @@ public final class Follower {
     private boolean hasRead;
     private boolean isFailing;
     private boolean isCaughtUp;
+    private boolean nodeHasAll;
     private volatile boolean stopped;
     private volatile boolean running;
     private volatile boolean exporting;
@@ -97,6 +98,11 @@ public final class Follower {
         return stopped || Thread.currentThread().isInterrupted();
     }
 
+    /** Whether the node of the last page had all that the consumer has read. Else its export would go back in time. */
+    public boolean nodeHasAll() {
+        return nodeHasAll;
+    }
+
     /** A hash of each replica that the cluster of the last export ever had. Two clusters have none in common. */
     public List<String> replicas() {
         return replicas;
@@ -114,6 +120,7 @@ public final class Follower {
             return isStopped();
         }
         ChangesPage page = read.get();
+        nodeHasAll = !page.isBehind();
         if (!page.cursor().equals(cursor)) {
             consumer.changes(page.changes(), page.cursor());
             changes.increment(page.changes().size());

@@ -17,8 +17,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.disk.Trees;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,6 +180,39 @@ class FollowerTest {
 
         awaitSum(24);
         assertThat(moves).hasSize(26).filteredOn(move -> move.delta() < 0).hasSize(1);
+    }
+
+    /** No peer has seen the lost records, so no replica is retired, and new records get their numbers. */
+    @Test
+    void anOlderDiskIsNoticedAlsoWhenItsLogHasGrownAgain() throws Exception {
+        likes(cluster.found("us"), 0, 5);
+        cluster.stop("us");
+        copy(dir.resolve("us"), dir.resolve("older"));
+        follow(cluster.found("us"));
+        awaitSum(5);
+        tap(cluster.get("us"), "p0", "lost", true).get();
+        awaitSum(6);
+        stopFollowing();
+        cluster.stop("us");
+        Trees.remove(dir.resolve("us"));
+        Files.move(dir.resolve("older"), dir.resolve("us"));
+        Node us = cluster.found("us");
+        for (int user = 0; user < 3; user++) {
+            tap(us, "p0", "new" + user, true).get();
+        }
+
+        follow(us);
+
+        await().atMost(LIMIT).until(() -> moves.size() == 10);
+        awaitSum(8);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
     }
 
     @Test

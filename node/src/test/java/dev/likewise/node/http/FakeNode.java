@@ -65,7 +65,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     static final ReplicaId SELF = ReplicaId.of("us", "us-1", "0aa");
     static final ReplicaId OTHER = ReplicaId.of("eu", "eu-1", "0bb");
 
-    private static final int SHARDS = 4;
+    static final int SHARDS = 4;
 
     /** How a tap's answer reaches the pending tap. */
     interface Delivery {

@@ -1,8 +1,13 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.replication.feed.ClusterPosition;
-import java.util.Arrays;
+import dev.likewise.replication.feed.ClusterPosition.Mark;
+import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -165,12 +170,13 @@ final class ReadCases {
 
     private static List<ApiCase> changes() {
         ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3");
-        ApiCase export =
-                ApiCase.of("an export", "GET", "/v1/export", "/v1/export?of=likes&limit=3&after=" + exportCursor(0));
+        ApiCase export = ApiCase.of(
+                "an export", "GET", "/v1/export", "/v1/export?of=likes&limit=3&after=" + exportCursor(0, 0, ""));
         return List.of(
                 changes.after(Givens::hidden).after(Givens::likedByThree),
                 changes.named("changed counts").to("/v1/changes?of=counts").after(Givens::likedByThree),
                 changes.named("all changes").to("/v1/changes?of=everything").after(Givens::everyKindOfRegister),
+                changes.named("changes at a node that is behind").to("/v1/changes?after=" + aheadCursor()),
                 changes.named("changes that are gone")
                         .after(Givens::likedByThree)
                         .after(Givens::trimmed)
@@ -179,15 +185,28 @@ final class ReadCases {
                         .to("/v1/changes?after=" + EVENTS_CURSOR)
                         .refusedFor("after"),
                 export.after(Givens::likedByThree),
+                export.named("a forged export of saves")
+                        .to("/v1/export?after=" + exportCursor(0, Relation.SAVE, "p\nu"))
+                        .refusedFor("after"),
                 export.named("an export that another node began")
-                        .to("/v1/export?after=" + exportCursor(1))
+                        .to("/v1/export?after=" + exportCursor(1, 0, ""))
                         .refused(410, "events-gone"));
     }
 
-    /** The start of an export whose first node had closed logs with this digest. */
-    private static String exportCursor(long digest) {
+    /** A place in the first shard, of an export whose first node had closed logs with this digest. */
+    private static String exportCursor(long digest, int relation, String ids) {
         byte[] position = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), digest).toBytes();
-        return new Cursor("test").encode("export of LIKES", Arrays.copyOf(position, position.length + 3));
+        ByteBuffer place = ByteBuffer.allocate(position.length + 3 + ids.length());
+        place.put(position).putChar((char) 0).put((byte) relation).put(Ids.utf8(ids));
+        return new Cursor("test").encode("export of LIKES", place.array());
+    }
+
+    /** After records of a replica that the node has not heard of. */
+    private static String aheadCursor() {
+        TreeMap<Long, List<Mark>> open = new TreeMap<>();
+        open.put(SubjectHash.of(FakeNode.SELF.toString()), Collections.nCopies(FakeNode.SHARDS, new Mark(0, (char) 0)));
+        open.put(1L, Collections.nCopies(FakeNode.SHARDS, new Mark(1, (char) 0)));
+        return new Cursor("test").encode("changes", new ClusterPosition(open, new TreeSet<>(), 0).toBytes());
     }
 
     private static List<ApiCase> lists() {

@@ -1,26 +1,45 @@
 package dev.likewise.replication.feed;
 
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.replication.store.StoredRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * How much of all origins' logs a consumer has seen. A record has the same number at every node, so every node can go on
  * from this position. Origins appear as the hashes of their ids, to keep a cursor short. Immutable.
  *
- * @param open the position in the logs of each origin; a missing origin is at its start
+ * @param open the place in the log of each shard, for each origin; a missing origin is at its start
  * @param closed the origins that were retired before the consumer's export. Their logs are not read.
  * @param closedDigest a digest of the ends of the closed logs, at the node of the export
  */
-public record ClusterPosition(SortedMap<Long, FeedPosition> open, SortedSet<Long> closed, long closedDigest) {
+public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> closed, long closedDigest) {
     /** Before the first record of the cluster. */
     public static final ClusterPosition START = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), 0);
+
+    /**
+     * The last record that is seen of one log.
+     *
+     * @param chain 16 bits of its chain. After an older disk is put back, another record gets the same number.
+     */
+    public record Mark(long seq, char chain) {
+        static final Mark NONE = new Mark(0, (char) 0);
+
+        static Mark of(LogPosition position) {
+            return new Mark(position.seq(), (char) position.chain());
+        }
+    }
 
     public ClusterPosition {
         open = Collections.unmodifiableSortedMap(new TreeMap<>(open));
@@ -31,30 +50,41 @@ public record ClusterPosition(SortedMap<Long, FeedPosition> open, SortedSet<Long
         return SubjectHash.of(origin.toString());
     }
 
-    /** The number of the last record that is seen of one log; {@link Long#MAX_VALUE} for a closed log. */
-    public long seq(ReplicaId origin, int shard) {
+    /** The place in one log. In a closed log it is after all records. */
+    Mark mark(ReplicaId origin, int shard) {
         long hash = hash(origin);
         if (closed.contains(hash)) {
-            return Long.MAX_VALUE;
+            return new Mark(Long.MAX_VALUE, (char) 0);
         }
-        return open.containsKey(hash) ? open.get(hash).seq(shard) : 0;
+        return open.containsKey(hash) ? open.get(hash).get(shard) : Mark.NONE;
     }
 
-    /** This position, with another place in one log. */
-    ClusterPosition at(ReplicaId origin, int shard, long seq, int shards) {
-        SortedMap<Long, FeedPosition> moved = new TreeMap<>(open);
-        moved.put(
-                hash(origin),
-                open.getOrDefault(hash(origin), FeedPosition.start(shards)).past(shard, seq));
+    /** This position, moved to the end of a record. */
+    ClusterPosition after(StoredRecord record, int shard, int shards) {
+        long origin = hash(record.origin());
+        List<Mark> marks = new ArrayList<>(open.getOrDefault(origin, Collections.nCopies(shards, Mark.NONE)));
+        marks.set(shard, Mark.of(record.position()));
+        SortedMap<Long, List<Mark>> moved = new TreeMap<>(open);
+        moved.put(origin, Collections.unmodifiableList(marks));
         return new ClusterPosition(moved, closed, closedDigest);
     }
 
     /** The earlier of two positions in each open log. */
     public ClusterPosition notAfter(ClusterPosition end) {
-        SortedMap<Long, FeedPosition> earlier = new TreeMap<>(open);
+        SortedMap<Long, List<Mark>> earlier = new TreeMap<>(open);
         earlier.keySet().removeIf(origin -> !end.open.containsKey(origin) && !end.closed.contains(origin));
-        earlier.replaceAll((origin, at) -> at.orEarlier(end.open.getOrDefault(origin, at)));
+        earlier.replaceAll((origin, marks) -> {
+            List<Mark> ends = end.open.getOrDefault(origin, marks);
+            return IntStream.range(0, marks.size())
+                    .mapToObj(shard -> (ends.get(shard).seq() < marks.get(shard).seq() ? ends : marks).get(shard))
+                    .toList();
+        });
         return new ClusterPosition(earlier, closed, closedDigest);
+    }
+
+    /** Whether this position has seen records that the node with this end lacks. */
+    public boolean isAheadOf(ClusterPosition end) {
+        return !notAfter(end).equals(this);
     }
 
     boolean isOpen(ReplicaId origin) {
@@ -65,17 +95,20 @@ public record ClusterPosition(SortedMap<Long, FeedPosition> open, SortedSet<Long
         return closed.equals(end.closed) && closedDigest == end.closedDigest;
     }
 
-    /** Encodes the position for {@link #readFrom}: about three bytes for each open log, and eight for each origin. */
+    /** Encodes the position for {@link #readFrom}: about five bytes for each open log, and eight for each origin. */
     public byte[] toBytes() {
-        int positions =
-                open.values().stream().mapToInt(at -> at.toBytes().length).sum();
-        ByteBuffer out =
-                ByteBuffer.allocate(2 * Character.BYTES + Long.BYTES * (1 + open.size() + closed.size()) + positions);
+        int marks = open.values().stream().mapToInt(List::size).sum();
+        ByteBuffer out = ByteBuffer.allocate(2 * Character.BYTES
+                + Long.BYTES * (1 + open.size() + closed.size())
+                + marks * (FeedPosition.NUMBER_BYTES_MAX + Character.BYTES));
         out.putChar((char) open.size());
-        open.forEach((origin, at) -> out.putLong(origin).put(at.toBytes()));
+        open.forEach((origin, ofOrigin) -> {
+            out.putLong(origin);
+            ofOrigin.forEach(mark -> FeedPosition.write(out, mark.seq()).putChar(mark.chain()));
+        });
         out.putChar((char) closed.size());
         closed.forEach(out::putLong);
-        return out.putLong(closedDigest).array();
+        return Arrays.copyOf(out.putLong(closedDigest).array(), out.position());
     }
 
     /**
@@ -85,9 +118,14 @@ public record ClusterPosition(SortedMap<Long, FeedPosition> open, SortedSet<Long
      */
     public static ClusterPosition readFrom(ByteBuffer in, int shards) {
         try {
-            SortedMap<Long, FeedPosition> open = new TreeMap<>();
+            SortedMap<Long, List<Mark>> open = new TreeMap<>();
             for (int left = in.getChar(); left > 0; left--) {
-                open.put(in.getLong(), FeedPosition.readFrom(in, shards));
+                long origin = in.getLong();
+                List<Mark> marks = new ArrayList<>();
+                while (marks.size() < shards) {
+                    marks.add(new Mark(FeedPosition.read(in), in.getChar()));
+                }
+                open.put(origin, List.copyOf(marks));
             }
             SortedSet<Long> closed = new TreeSet<>();
             for (int left = in.getChar(); left > 0; left--) {

@@ -7,6 +7,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.replication.feed.ClusterPosition.Mark;
 import dev.likewise.replication.feed.FeedEvent.Place;
 import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import dev.likewise.replication.replica.ShardView;
@@ -93,14 +94,14 @@ public final class ClusterReader {
 
     /** The position after all durable records. An export that begins now is followed by the changes from here. */
     public ClusterPosition end() {
-        SortedMap<Long, FeedPosition> open = new TreeMap<>();
+        SortedMap<Long, List<Mark>> open = new TreeMap<>();
         for (ReplicaId origin : origins()) {
             if (!retired.contains(origin)) {
                 open.put(
                         ClusterPosition.hash(origin),
-                        FeedPosition.behind(durable.stream()
-                                .map(view -> view.applied().seq(origin))
-                                .toList()));
+                        durable.stream()
+                                .map(view -> Mark.of(view.applied().of(origin)))
+                                .toList());
             }
         }
         SortedSet<Long> closed = new TreeSet<>();
@@ -164,7 +165,7 @@ public final class ClusterReader {
                 }
                 subjects.addAll(record.columns().keySet());
                 bytes += log.bytes();
-                at = at.at(log.origin(), log.shard(), log.seq(), shards.size());
+                at = at.after(log.stored(), log.shard(), shards.size());
                 if (log.advance()) {
                     byTime.add(log);
                 }
@@ -176,21 +177,34 @@ public final class ClusterReader {
         return new Page(writes, subjects, at, !byTime.isEmpty());
     }
 
-    /** Whether a position is in an own log that an older disk has replaced, or in an earlier cluster of this name. */
+    /** Whether a position is in a log that an older disk has replaced, or in an earlier cluster of this name. */
     private boolean isOfLostData(ClusterPosition after) {
-        boolean isOwnLogOpen = after.isOpen(self);
-        return durable.stream()
-                        .anyMatch(view -> isOwnLogOpen
-                                && after.seq(self, view.shard())
-                                        > view.applied().seq(self))
-                || (!after.open().isEmpty() && members.asMap().keySet().stream().noneMatch(after::isOpen));
+        List<ReplicaId> known =
+                members.asMap().keySet().stream().filter(after::isOpen).toList();
+        return (known.isEmpty() && !after.open().isEmpty())
+                || known.stream()
+                        .anyMatch(origin -> durable.stream().anyMatch(view -> isReplaced(after, origin, view)));
+    }
+
+    /** A record that is trimmed, or that has not arrived yet, cannot be compared. */
+    private boolean isReplaced(ClusterPosition after, ReplicaId origin, ShardView view) {
+        Mark seen = after.mark(origin, view.shard());
+        Mark end = Mark.of(view.applied().of(origin));
+        if (seen.seq() > end.seq()) {
+            return origin.equals(self);
+        }
+        if (seen.seq() == 0 || seen.seq() == end.seq()) {
+            return seen.seq() > 0 && !seen.equals(end);
+        }
+        return shards.get(view.shard()).records(origin, seen.seq() - 1, 1).stream()
+                .anyMatch(record -> !Mark.of(record.position()).equals(seen));
     }
 
     private List<ShardLog> unseen(ClusterPosition after) {
         List<ShardLog> unseen = new ArrayList<>();
         for (ShardView view : durable) {
             view.applied().asMap().forEach((origin, end) -> {
-                long seen = after.seq(origin, view.shard());
+                long seen = after.mark(origin, view.shard()).seq();
                 if (seen < end.seq()) {
                     unseen.add(new ShardLog(origin, shards.get(view.shard()), view.shard(), seen, end.seq()));
                 }
@@ -213,7 +227,8 @@ public final class ClusterReader {
         Register winner = now.register();
         return winner.isNever()
                 || (winner.isTombstone()
-                        && now.tombstoneSeq() <= after.seq(winner.stamp().replica(), shard));
+                        && now.tombstoneSeq()
+                                <= after.mark(winner.stamp().replica(), shard).seq());
     }
 
     /**
@@ -224,7 +239,7 @@ public final class ClusterReader {
      */
     public void requireAllUpTo(ClusterPosition start) {
         ClusterPosition end = end();
-        if (!start.hasClosedLogsOf(end) || !start.notAfter(end).equals(start)) {
+        if (!start.hasClosedLogsOf(end) || start.isAheadOf(end)) {
             throw new GoneException("this node is behind the export's first node, or a replica was retired");
         }
     }

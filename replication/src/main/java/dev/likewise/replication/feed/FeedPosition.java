@@ -1,7 +1,6 @@
 package dev.likewise.replication.feed;
 
 import dev.likewise.replication.feed.FeedEvent.Place;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,6 +14,9 @@ import java.util.Collection;
  * that it has received and misses no event.
  */
 public final class FeedPosition {
+    /** The longest number of a record, in groups of seven bits. */
+    static final int NUMBER_BYTES_MAX = 9;
+
     private static final int NOWHERE = -1;
     private static final int SEVEN_BITS = 0x7f;
     private static final int MORE = 0x80;
@@ -92,13 +94,6 @@ public final class FeedPosition {
         return isBegunKept ? new FeedPosition(later, begunShard, begunRows) : new FeedPosition(later, NOWHERE, 0);
     }
 
-    /** The earlier of two positions in each shard, at the end of a record. */
-    FeedPosition orEarlier(FeedPosition other) {
-        long[] earlier = new long[seqs.length];
-        Arrays.setAll(earlier, shard -> Math.min(seqs[shard], other.seqs[shard]));
-        return new FeedPosition(earlier, NOWHERE, 0);
-    }
-
     /** This position, moved to the end of a record. */
     FeedPosition past(int shard, long seq) {
         long[] moved = seqs.clone();
@@ -115,22 +110,22 @@ public final class FeedPosition {
 
     /** Encodes the position for {@link #readFrom}. A shard with a million records takes about three bytes. */
     public byte[] toBytes() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(4 * seqs.length + 4);
+        ByteBuffer out = ByteBuffer.allocate(NUMBER_BYTES_MAX * (seqs.length + 3));
         write(out, seqs.length);
         for (long seq : seqs) {
             write(out, seq);
         }
         write(out, begunShard + 1);
         write(out, begunRows);
-        return out.toByteArray();
+        return Arrays.copyOf(out.array(), out.position());
     }
 
-    private static void write(ByteArrayOutputStream out, long value) {
+    static ByteBuffer write(ByteBuffer out, long value) {
         long rest = value;
         for (; rest > SEVEN_BITS; rest >>>= 7) {
-            out.write((int) (rest & SEVEN_BITS) | MORE);
+            out.put((byte) ((rest & SEVEN_BITS) | MORE));
         }
-        out.write((int) rest);
+        return out.put((byte) rest);
     }
 
     /**
@@ -155,7 +150,7 @@ public final class FeedPosition {
         }
     }
 
-    private static long read(ByteBuffer in) {
+    static long read(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
             byte part = in.get();

@@ -188,7 +188,8 @@ final class Archiver implements FeedConsumer {
 
     @Override
     public Optional<String> cursor() {
-        boolean due = cursor.isEmpty() || exportFirst != 0 || isOver(head.exportedAt(), schedule.exportEvery());
+        boolean isOld = isOver(head.exportedAt(), schedule.exportEvery());
+        boolean due = cursor.isEmpty() || exportFirst != 0 || (isOld && follower.nodeHasAll());
         return due ? Optional.empty() : Optional.of(cursor);
     }
 

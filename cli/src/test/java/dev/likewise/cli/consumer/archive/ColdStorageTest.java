@@ -17,6 +17,7 @@ import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.admin.DumpLine;
@@ -248,13 +249,38 @@ class ColdStorageTest {
         patiently().untilAsserted(() -> assertThat(target.list("exports")).doesNotContainAnyElementsOf(first));
     }
 
+    /** Its export would take out of the archive what only the other side of the cut has. */
+    @Test
+    void aNodeThatIsBehindTheArchiveMakesNoExport() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")).with("chaos", "true"));
+        Forum eu = start(Forum.config("old", "eu", dir.resolve("eu"), us).with("stop-ship-timeout", "10ms"));
+        eu.call("ann", "PUT /v1/me/likes/p0");
+        patiently().until(() -> TestCluster.count(us.node(), "p0") == 1);
+        us.node().faults().orElseThrow().putLinkFault("eu", CUT);
+        us.call("bob", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        long export = newest().exportFirst();
+        eu.call("cy", "PUT /v1/me/likes/p0");
+        Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
+
+        closing(new RunningArchiver(target, USUAL, tomorrow, Fault.NONE, eu));
+
+        patiently().until(() -> archived(Optional.empty()).size() == 3);
+        assertThat(newest().exportFirst()).isEqualTo(export);
+        us.node().faults().orElseThrow().healLink("eu");
+        patiently().until(() -> newest().exportFirst() > export);
+        assertThat(archived(Optional.empty())).hasSize(3);
+    }
+
     @Test
     void anExportThatIsNotCompleteDoesNotCount() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us")));
         us.ok("import", file("post,user\np0,ann\np1,ann\np2,ann\np3,ann\n"));
         Schedule eager = new Schedule(Duration.ZERO, USUAL.exportEvery(), Duration.ZERO);
+        AtomicBoolean exports = new AtomicBoolean();
         Fault afterOneCommit = (name, done) -> {
-            if (done && name.startsWith("commits")) {
+            exports.compareAndSet(false, name.startsWith("exports"));
+            if (done && name.startsWith("commits") && exports.getAndSet(false)) {
                 throw new Killed();
             }
         };
@@ -264,7 +290,6 @@ class ColdStorageTest {
 
         catchUp(us);
         Set<DumpLine> complete = archived(Optional.empty());
-        us.ok("import", file("post,user\np0,bob\np1,bob\np2,bob\np3,bob\n"));
         Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
         runUntilEnded(new RunningArchiver(target, eager, tomorrow, afterOneCommit, us));
 

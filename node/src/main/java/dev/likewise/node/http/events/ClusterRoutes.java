@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 public final class ClusterRoutes {
     private static final String AFTER = EventCursors.AFTER;
     private static final String CHANGES = "changes";
+    private static final String BEHIND = "Likewise-Behind-Cursor";
     private static final String REPLICAS = "Likewise-Replicas";
     private static final int LIMIT_MAX = 5_000;
     private static final int RETRY_SECONDS = 1;
@@ -135,7 +136,8 @@ public final class ClusterRoutes {
                 changes.add(change(id, place.shard(), write.key(), write.register(), authors));
             }
         }
-        return lines(Change.encode(changes), cursor(page.next()), page.more());
+        Response lines = lines(Change.encode(changes), cursor(page.next()), page.more());
+        return after.isAheadOf(reader.end()) ? lines.with(BEHIND, "true") : lines;
     }
 
     private void export(Request request, Responder responder) {
@@ -144,6 +146,7 @@ public final class ClusterRoutes {
         Optional<ExportPlace> after = Optional.ofNullable(request.query().text(AFTER))
                 .map(
                         text -> open(exportOf(of), text, bytes -> ExportPlace.readFrom(bytes, shards))
+                                .filter(place -> place.isWithin(of))
                                 .orElseThrow(
                                         () -> unknown(
                                                 "the Likewise-Cursor of the page before, or none; the cursor of the last page is for /v1/changes")));
@@ -275,6 +278,12 @@ public final class ClusterRoutes {
     private record ExportPlace(ClusterPosition changes, int shard, Optional<RegisterKey> after) {
         ExportPlace after(RegisterKey key) {
             return new ExportPlace(changes, shard, Optional.of(key));
+        }
+
+        /** A forged place among other relations would tell, by an empty page, which keys are there. */
+        boolean isWithin(Of of) {
+            return of == Of.EVERYTHING
+                    || after.stream().allMatch(key -> key.subject().relation() == Relation.LIKE);
         }
 
         /** No id has a line break. */

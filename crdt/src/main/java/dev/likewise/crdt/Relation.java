@@ -72,6 +72,9 @@ public final class Relation {
      */
     public static final int VIEWERS = 20;
 
+    /** (CELLS, topic, name): the {@link CellMap}, and what the nodes of a cell note while it divides (ADR 0038). */
+    public static final int CELLS = 21;
+
     /** (REACTION + kind, post, user), for all {@link Register#KINDS}: one of several reactions of a user. */
     public static final int REACTION = 64;
 

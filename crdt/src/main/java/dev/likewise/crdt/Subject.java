@@ -61,6 +61,11 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         return relation == Relation.LIKE && id.startsWith(Relation.COMMENT_PREFIX);
     }
 
+    /** Whether the members are the users who like a post, and not a comment. */
+    public boolean isLikesOfPost() {
+        return relation == Relation.LIKE && !isLikesOfComment();
+    }
+
     @Override
     public int compareTo(Subject other) {
         int byRelation = Integer.compare(relation, other.relation);

@@ -8,8 +8,6 @@ import dev.likewise.cli.dump.Columns.Role;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.Ids;
-import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.json.JsonException;
 import java.io.ByteArrayOutputStream;
@@ -185,8 +183,7 @@ final class Rows {
             long line = in.line();
             try {
                 for (Change change : Change.decode(Ids.utf8(in.restOfLine()))) {
-                    Subject subject = change.key().subject();
-                    if (!change.id().isEmpty() || subject.relation() != Relation.LIKE || subject.isLikesOfComment()) {
+                    if (!change.id().isEmpty() || !change.key().subject().isLikesOfPost()) {
                         throw Failure.usage("line " + line + " is no like of an export: import a file of 'likewise"
                                 + " export', without --of or with --of likes");
                     }

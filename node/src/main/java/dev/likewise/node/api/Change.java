@@ -13,15 +13,13 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * One line of {@code GET /v1/changes} or {@code GET /v1/export}: a register without its credits. Of two changes with one
@@ -44,8 +42,6 @@ public record Change(
         Stamp version,
         String author) {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final DateTimeFormatter MILLIS =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final int USUAL_BYTES = 300;
 
     /** The change that says a register. */
@@ -73,7 +69,7 @@ public record Change(
 
     /** The time of the version, as RFC 3339 with milliseconds. */
     public String at() {
-        return MILLIS.format(Instant.ofEpochMilli(version.time().millis()));
+        return JsonText.time(Instant.ofEpochMilli(version.time().millis()));
     }
 
     /** Changes as NDJSON in UTF-8. */

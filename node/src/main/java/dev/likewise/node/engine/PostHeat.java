@@ -153,7 +153,7 @@ final class PostHeat implements HotPosts {
     }
 
     private static boolean isLikeOfPost(RegisterKey key) {
-        return key.subject().relation() == Relation.LIKE && !key.subject().isLikesOfComment() && !key.isBase();
+        return key.subject().isLikesOfPost() && !key.isBase();
     }
 
     private static long sliceOf(Register like, long now) {

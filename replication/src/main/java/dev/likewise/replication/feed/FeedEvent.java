@@ -111,7 +111,7 @@ public record FeedEvent(Place place, Type type, RegisterKey key, int kind, int d
 
         void presence(Type ofLike, RegisterKey key, int delta, Stamp stamp) {
             int relation = key.subject().relation();
-            if (isLikeOfPost(key)) {
+            if (key.subject().isLikesOfPost()) {
                 add(Topic.LIKES, ofLike, key, 0, delta, stamp);
                 moveKindZero(key, delta);
             } else if (relation == Relation.LIKE) {
@@ -126,7 +126,7 @@ public record FeedEvent(Place place, Type type, RegisterKey key, int kind, int d
 
         void kind(DecodedRecord.KindChange change, Stamp stamp) {
             RegisterKey key = change.key();
-            if (isLikeOfPost(key)) {
+            if (key.subject().isLikesOfPost()) {
                 add(Topic.REACTIONS, Type.REACTION_CHANGED, key, change.kind(), change.delta(), stamp);
                 moveKindZero(key, -change.delta());
             } else if (Relation.holdsComments(key.subject().relation())) {
@@ -152,10 +152,6 @@ public record FeedEvent(Place place, Type type, RegisterKey key, int kind, int d
             if (delta != 0 && topics.contains(topic)) {
                 events.add(new FeedEvent(new Place(shard, seq, row), type, key, kind, delta, stamp));
             }
-        }
-
-        private static boolean isLikeOfPost(RegisterKey key) {
-            return key.subject().relation() == Relation.LIKE && !key.subject().isLikesOfComment();
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.likewise.cli.consumer.Ledger;
 import dev.likewise.cli.consumer.Ledger.Move;
 import dev.likewise.cli.consumer.notify.Rules.Outcome;
 import dev.likewise.crdt.Body;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
 import io.micrometer.core.instrument.Counter;
@@ -146,7 +145,7 @@ final class Notifier implements FeedConsumer, AutoCloseable {
         List<Change> kept = new ArrayList<>();
         for (Change change : changes) {
             Subject subject = change.key().subject();
-            if (subject.relation() == Relation.LIKE && !subject.isLikesOfComment()) {
+            if (subject.isLikesOfPost()) {
                 kept.add(change);
             } else if (Rules.SETTINGS.contains(subject.relation())) {
                 kept.add(new Change(

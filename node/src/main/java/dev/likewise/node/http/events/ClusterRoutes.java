@@ -67,7 +67,7 @@ public final class ClusterRoutes {
         }
 
         boolean has(Subject subject) {
-            return this == EVERYTHING || (subject.relation() == Relation.LIKE && !subject.isLikesOfComment());
+            return this == EVERYTHING || subject.isLikesOfPost();
         }
     }
 

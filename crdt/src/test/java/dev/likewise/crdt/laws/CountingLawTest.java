@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** The law of counting over random histories: cuts, loss, duplicates, reorder, relays, skew, late taps, lost disks. */
+@Tag("untimed")
 class CountingLawTest {
     private static final int RUNS = 20_000;
 

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The column of a replica that is gone for good is what the registers say, whoever has heard what of it. */
+@Tag("untimed")
 class RetiredColumnsTest {
     private static final long DAY_MICROS = 86_400_000_000L;
 

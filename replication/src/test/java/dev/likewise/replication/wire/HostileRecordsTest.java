@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInfo;
 
 /** Bytes that no builder made: refused with an IllegalArgumentException that says why, and with nothing else. */
+@Tag("untimed")
 class HostileRecordsTest {
     private static final ReplicaId A = ReplicaId.of("a", "n", "1");
 

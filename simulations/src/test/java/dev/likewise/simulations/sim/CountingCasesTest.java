@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.ReplicaSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults in counting that systems of this kind had, each tried on a small cluster with all laws on. */
+@Tag("untimed")
 class CountingCasesTest {
     @Test
     void acknowledgedTapsAreCountedWithoutAnyFault() {

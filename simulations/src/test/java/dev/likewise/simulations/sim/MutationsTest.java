@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A law guards something only if it can be broken: each broken rule must be noticed, and within few seeds or by its
  * scenario. Those that need more seeds are tried by {@code likewise sim --mutations}.
  */
+@Tag("untimed")
 class MutationsTest {
     @ParameterizedTest
     @MethodSource("quick")

@@ -6,9 +6,11 @@ import dev.likewise.simulations.sim.Simulation.Course;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random schedules. {@code -Dsim.seeds=N} runs more of them, {@code -Dsim.first=S} others. */
+@Tag("untimed")
 class SwarmTest {
     @Test
     void allLawsHoldInAFixedSetOfSchedules() {

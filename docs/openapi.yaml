@@ -4342,6 +4342,7 @@ components:
             - /problems/uri-too-long
             - /problems/unsupported-media-type
             - /problems/expectation-failed
+            - /problems/misdirected
             - /problems/idempotency-key-reused
             - /problems/upgrade-required
             - /problems/too-many-requests
@@ -4368,6 +4369,9 @@ components:
           type: string
         bits:
           description: with `work-required`, how many zero bits the hash must begin with
+          type: integer
+        map_version:
+          description: with `misdirected`, the version of the node's map of the cells
           type: integer
         oldest:
           description: with `events-gone`, the cursor before the oldest event that is kept and was not seen

@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.cell.LocalCell;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
@@ -187,6 +188,10 @@ public final class Node implements AutoCloseable {
 
     public Erasures erasures() {
         return instance.backend().erasures();
+    }
+
+    public LocalCell cell() {
+        return instance.cell();
     }
 
     /** Faults that tests put on this node; empty unless the setting {@code chaos} is on. */

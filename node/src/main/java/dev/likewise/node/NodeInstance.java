@@ -14,6 +14,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.audit.AuditedNode;
 import dev.likewise.node.audit.Auditor;
+import dev.likewise.node.cell.LocalCell;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.DataHome;
 import dev.likewise.node.disk.DataWatch;
@@ -90,6 +91,7 @@ final class NodeInstance implements AutoCloseable {
     private final DataHome home;
     private final SystemClock clock = new SystemClock();
     private final Engine engine;
+    private final LocalCell cell;
     private final PeerLinks links;
     private final SiblingLinks siblings;
     private final SiblingReceipts receipts;
@@ -132,6 +134,8 @@ final class NodeInstance implements AutoCloseable {
                         config.replica(), self, () -> joining ? home.files().beginning() : Beginning.SETTLED),
                 store,
                 home::reopen);
+        cell = new LocalCell(config.settings().node().cell(), config.placement(), engine);
+        engine.watchCommits(cell);
         tapRecovery = new TapRecovery(home, engine);
         backups = new StoreBackups(
                 home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
@@ -190,7 +194,7 @@ final class NodeInstance implements AutoCloseable {
         links.tellHealth(health::note);
         backend = new HttpBackend(
                 engine,
-                engine.reads(),
+                cell.ownReads(),
                 engine.receipts(),
                 siblings,
                 engine.events(),
@@ -199,6 +203,7 @@ final class NodeInstance implements AutoCloseable {
                 links,
                 backups,
                 eraser,
+                cell,
                 config.settings().access().chaos() ? Optional.of(new LocalFaults()) : Optional.empty(),
                 config.effective(),
                 new Observed(counters, metrics.requests(), metrics, engine.hotPosts()),
@@ -298,6 +303,7 @@ final class NodeInstance implements AutoCloseable {
         // A quick join ends within this method, and then starts the recovery of taps itself.
         boolean joins = joining;
         engine.start();
+        cell.load();
         http = NodeHttp.start(HttpSettings.of(config), backend, regions.map(each -> (Neighbours) each));
         Optional<InetSocketAddress> redisPort = config.settings().node().redis();
         if (redisPort.isPresent()) {
@@ -451,6 +457,10 @@ final class NodeInstance implements AutoCloseable {
         return gossipAddress;
     }
 
+    LocalCell cell() {
+        return cell;
+    }
+
     /** The parts of this instance that HTTP and embedding code use. */
     HttpBackend backend() {
         return backend;
@@ -527,6 +537,7 @@ final class NodeInstance implements AutoCloseable {
         if (http != null) {
             http.close();
         }
+        cell.close();
         engine.stop();
         metrics.close();
     }

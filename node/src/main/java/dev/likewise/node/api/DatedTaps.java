@@ -46,6 +46,9 @@ public final class DatedTaps {
         while (results.size() < all.size()) {
             List<Pending> group = all.subList(results.size(), Math.min(all.size(), results.size() + WINDOW));
             int taken = taps.submit(group);
+            if (taken == 0 && !taps.range().has(group.get(0).key())) {
+                throw new NotWrittenException("a register belongs to another cell");
+            }
             if (taken == 0) {
                 throw new NotWrittenException(taps.refusal().orElse("the node has too many taps to take"));
             }

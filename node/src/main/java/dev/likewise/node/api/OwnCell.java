@@ -12,6 +12,12 @@ public interface OwnCell {
     /** The newest map that this node has; {@link CellMap#EMPTY} if its cluster is no cell yet. Never blocks. */
     CellMap map();
 
+    /** The users whose writes this node takes. Never blocks. */
+    UserRange range();
+
+    /** Whether this node also has registers of other users, because its cell divides. Its columns count those too. */
+    boolean isDividing();
+
     /**
      * Merges a map that a gateway has heard of into the own one, durably. Blocks.
      *

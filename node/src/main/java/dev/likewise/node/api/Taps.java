@@ -2,6 +2,7 @@ package dev.likewise.node.api;
 
 import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.replica.Input;
@@ -42,6 +43,11 @@ public interface Taps {
     /** Why this node takes no taps now, in a sentence; empty if it takes them. */
     Optional<String> refusal();
 
+    /** The users whose taps are taken. A tap of another user is {@link Accepted#MISDIRECTED}. */
+    default UserRange range() {
+        return UserRange.ALL;
+    }
+
     /** Whether a tap was taken. */
     enum Accepted {
         /** The answer comes. */
@@ -49,7 +55,9 @@ public interface Taps {
         /** The shard's mailbox is full: 503 with {@code Retry-After}. */
         OVERLOADED,
         /** {@link #refusal} says why: 503. */
-        NOT_WRITABLE
+        NOT_WRITABLE,
+        /** The register belongs to another cell: 421. */
+        MISDIRECTED
     }
 
     /**
@@ -58,6 +66,7 @@ public interface Taps {
      */
     abstract class PendingTap extends Input.Tap {
         private final TapRequest request;
+        private boolean foreignAllowed;
 
         protected PendingTap(TapRequest request) {
             this(request, request.change());
@@ -90,6 +99,16 @@ public interface Taps {
 
         public final TapRequest request() {
             return request;
+        }
+
+        /** Lets this tap write a register of another cell. Call this before the tap is submitted. */
+        public final void allowForeign() {
+            foreignAllowed = true;
+        }
+
+        /** Whether a node with this range may take this tap. */
+        public final boolean fits(UserRange range) {
+            return range.has(key()) || foreignAllowed;
         }
 
         @Override

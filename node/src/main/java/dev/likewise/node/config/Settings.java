@@ -56,6 +56,15 @@ public record Settings(
             String cluster,
 
             @Setting(
+                    name = "cell",
+                    value = "main",
+                    pattern = ID,
+                    expected = ID_EXPECTED,
+                    help = "The name of this node's cell. The map of the cells says which users that cell has."
+                            + " Without a map, the node has all users.")
+            String cell,
+
+            @Setting(
                     name = "region",
                     pattern = ID,
                     expected = ID_EXPECTED,

@@ -16,6 +16,7 @@ import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasure.Kind;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.store.RocksNodeStore;
@@ -216,10 +217,15 @@ public final class TapRecovery implements AutoCloseable {
         private boolean take(LostTaps.Tap tap) throws InterruptedException {
             room.acquire();
             PendingTap again = new Pending(tap);
-            while (!engine.takeAgain(again)) {
+            Accepted accepted;
+            while ((accepted = engine.takeAgain(again)) == Accepted.OVERLOADED) {
                 if (failed || stopping.await(1, TimeUnit.MILLISECONDS)) {
                     return false;
                 }
+            }
+            if (accepted == Accepted.MISDIRECTED) {
+                room.release();
+                report.misdirected(tap);
             }
             return !failed && stopping.getCount() > 0;
         }
@@ -272,6 +278,7 @@ public final class TapRecovery implements AutoCloseable {
         private static final String TAKEN = "taken";
         private static final String REDATED = "redated";
         private static final String SUPERSEDED = "superseded";
+        private static final String MISDIRECTED = "misdirected";
         private static final String UNJUDGED = "unjudged_records";
 
         private enum Fate {
@@ -290,6 +297,7 @@ public final class TapRecovery implements AutoCloseable {
         private long redated;
         private long superseded;
         private long unjudged;
+        private long misdirected;
 
         private TapRecoveryReport(Path dir, JsonGenerator out) {
             this.unfinished = dir.resolve(FILE + ".new");
@@ -352,14 +360,24 @@ public final class TapRecovery implements AutoCloseable {
                 case SUPERSEDED -> superseded++;
             }
             line(() -> {
-                out.writeStringField("fate", fate.name().toLowerCase(Locale.ROOT));
-                out.writeNumberField("relation", tap.key().subject().relation());
-                out.writeStringField("subject", tap.key().subject().id());
-                out.writeStringField("member", tap.key().member());
-                out.writeBooleanField("present", tap.present());
-                out.writeStringField("version", tap.stamp().toString());
+                describe(tap, fate.name().toLowerCase(Locale.ROOT));
                 out.writeStringField("stands", result.register().stamp().toString());
             });
+        }
+
+        /** Adds a tap of a user that another cell has now. It is lost, unless an operator sends it again. */
+        synchronized void misdirected(LostTaps.Tap tap) {
+            misdirected++;
+            line(() -> describe(tap, MISDIRECTED));
+        }
+
+        private void describe(LostTaps.Tap tap, String fate) throws IOException {
+            out.writeStringField("fate", fate);
+            out.writeNumberField("relation", tap.key().subject().relation());
+            out.writeStringField("subject", tap.key().subject().id());
+            out.writeStringField("member", tap.key().member());
+            out.writeBooleanField("present", tap.present());
+            out.writeStringField("version", tap.stamp().toString());
         }
 
         /** Counts a tap of a forgotten user or post as superseded. The report must not have the name. */
@@ -395,12 +413,17 @@ public final class TapRecovery implements AutoCloseable {
                 out.writeNumberField(REDATED, redated);
                 out.writeNumberField(SUPERSEDED, superseded);
                 out.writeNumberField(UNJUDGED, unjudged);
+                if (misdirected > 0) {
+                    out.writeNumberField(MISDIRECTED, misdirected);
+                }
             });
             out.writeRaw('\n');
             out.close();
             Trees.force(unfinished);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            return taken + " taps taken, " + redated + " with a later time, " + superseded + " superseded, " + unjudged
+            return taken + " taps taken, " + redated + " with a later time, " + superseded + " superseded, "
+                    + (misdirected > 0 ? misdirected + " NOT TAKEN because another cell has their users, " : "")
+                    + unjudged
                     + " records that could not be judged; see " + file;
         }
 

@@ -3,11 +3,14 @@ package dev.likewise.node.engine;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.DatedTaps.NotWrittenException;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps;
@@ -23,7 +26,9 @@ import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Outcome.Fault;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.replica.Stepper;
+import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.NodeStore;
+import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -39,6 +44,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -72,6 +78,7 @@ public final class Engine implements Taps {
     private final List<Thread> writerThreads = new ArrayList<>();
     private final NodeReads reads;
     private final AtomicReference<String> doubt = new AtomicReference<>();
+    private final CellFence fence = new CellFence();
     private volatile Consumer<List<ShardSend>> links = sends -> {};
     private volatile Consumer<String> whenDoubted = why -> {};
     private volatile Consumer<ReplicaId> whenForked = origin -> {};
@@ -105,10 +112,10 @@ public final class Engine implements Taps {
         counts = new PublishedCounts(placement.shards(), settings.countCacheBytes());
         digests = new Digests(placement.shards());
         recovery = new StoreRecovery(store, reopen, refusals, settings.storeRetryMillis(), new RecoveryHooks());
-        sync = new SyncStage(counts, views, counters, this::durable, sends -> links.accept(sends));
+        sync = new SyncStage(counts, views, counters, fence, this::durable, sends -> links.accept(sends));
         syncThread = new Thread(sync, "likewise-sync");
         Writer.Context context =
-                new Writer.Context(settings, self, clock, pauses, recovery, replicas, views, sync, counters);
+                new Writer.Context(settings, self, clock, pauses, recovery, replicas, views, sync, counters, fence);
         int n = Math.min(settings.writers(), placement.shards());
         for (int i = 0; i < n; i++) {
             int first = i;
@@ -129,6 +136,9 @@ public final class Engine implements Taps {
         if (refusals.forTaps().isPresent()) {
             return Accepted.NOT_WRITABLE;
         }
+        if (!tap.fits(fence.range())) {
+            return Accepted.MISDIRECTED;
+        }
         return offer(tap) ? Accepted.TAKEN : Accepted.OVERLOADED;
     }
 
@@ -141,7 +151,7 @@ public final class Engine implements Taps {
         int taken = 0;
         for (PendingTap tap : taps) {
             int shard = placement.shardOf(tap.key());
-            if (!reserve(shard)) {
+            if (!tap.fits(fence.range()) || !reserve(shard)) {
                 break;
             }
             groups.computeIfAbsent(writerOf(shard), writer -> new ArrayList<>())
@@ -152,9 +162,110 @@ public final class Engine implements Taps {
         return taken;
     }
 
-    /** Takes a recovered tap, even while other taps are refused; false if there is no room. */
-    public boolean takeAgain(PendingTap tap) {
-        return offer(tap);
+    /** Takes a recovered tap, even while other taps are refused. */
+    public Accepted takeAgain(PendingTap tap) {
+        if (!tap.fits(fence.range())) {
+            return Accepted.MISDIRECTED;
+        }
+        return offer(tap) ? Accepted.TAKEN : Accepted.OVERLOADED;
+    }
+
+    @Override
+    public UserRange range() {
+        return fence.range();
+    }
+
+    /** From now on, takes only the taps of this range. Taps that were taken before still commit. Never blocks. */
+    public void takeOnly(UserRange range) {
+        fence.moveTo(range);
+    }
+
+    /**
+     * Blocks until no tap outside the {@link #range} can commit any more. All earlier ones are in {@link #views} then.
+     *
+     * @throws NotWrittenException if the node is full or its store fails; try again
+     */
+    public void awaitFence() throws InterruptedException {
+        UserRange range = fence.range();
+        // The first wait lets the taps in the mailboxes commit, so that their users need not send them again.
+        awaitWriters();
+        fence.seal(range);
+        awaitWriters();
+    }
+
+    private void awaitWriters() throws InterruptedException {
+        for (int shard = 0; shard < writers.size(); shard++) {
+            if (!reserve(shard)) {
+                throw new NotWrittenException("the node has too many taps to take");
+            }
+            CellFence.Barrier barrier = new CellFence.Barrier();
+            writerOf(shard).putTaps(List.of(new Mailbox.ShardInput(shard, barrier)));
+            barrier.await();
+        }
+    }
+
+    /** Takes taps of all users. A cell that has divided drops the other half's registers with it. */
+    public Taps pastFence() {
+        return new Taps() {
+            @Override
+            public Accepted submit(PendingTap tap) {
+                tap.allowForeign();
+                return Engine.this.submit(tap);
+            }
+
+            @Override
+            public int submit(List<? extends PendingTap> taps) {
+                taps.forEach(PendingTap::allowForeign);
+                return Engine.this.submit(taps);
+            }
+
+            @Override
+            public boolean isBusy() {
+                return Engine.this.isBusy();
+            }
+
+            @Override
+            public boolean knowsAge(TapRequest.Age age) {
+                return Engine.this.knowsAge(age);
+            }
+
+            @Override
+            public Optional<String> refusal() {
+                return Engine.this.refusal();
+            }
+        };
+    }
+
+    /** Follows the registers of all shards. */
+    public interface CommitWatch {
+        /**
+         * A commit is durable. Runs on the sync stage before all other effects of its step, so it must not block.
+         *
+         * @param number rises with each commit of the shard; see {@link Engine#moment}
+         * @param counts must be told if a count changes through this call
+         */
+        void durable(long number, Commit commit, CountWatch counts);
+
+        /** The store was opened again after a failure. It may have commits that were not reported. May read it. */
+        void reopened();
+    }
+
+    /** Sets who follows the commits. Call this before {@link #start}. */
+    public void watchCommits(CommitWatch watch) {
+        sync.watchCommits(watch);
+    }
+
+    /**
+     * Reads a frozen view of a shard. Blocks.
+     *
+     * @param numbered gets the number of the last commit in the view, before a later commit is written; must not block
+     */
+    public <T> T moment(int shard, LongConsumer numbered, Function<ShardMoment, T> reading) {
+        return recovery.current().read(store -> {
+            try (ShardMoment moment = writerOf(shard).moment(store.shard(shard), numbered)) {
+                return reading.apply(moment);
+            }
+        });
     }
 
     private boolean offer(PendingTap tap) {
@@ -426,7 +537,15 @@ public final class Engine implements Taps {
         }
         counters.durable(outcome);
         heat.add(outcome.replies());
-        outcome.commit().ifPresent(commit -> heat.addLikes(commit.registers()));
+        outcome.commit().ifPresent(commit -> heat.addLikes(ownOf(commit.registers())));
+    }
+
+    /** Trending is a sum over the cells, so each like must count in one of them only. */
+    private List<Commit.RegisterWrite> ownOf(List<Commit.RegisterWrite> writes) {
+        UserRange range = fence.range();
+        return range.isAll()
+                ? writes
+                : writes.stream().filter(write -> range.has(write.key())).toList();
     }
 
     private void report(int shard, Fault fault) {
@@ -461,6 +580,7 @@ public final class Engine implements Taps {
         @Override
         public void resumed() {
             counts.clearBefore(recovery.current().number());
+            sync.commitWatch().ifPresent(CommitWatch::reopened);
             sync.watch().changedAll();
             writers.forEach(Writer::wake);
         }

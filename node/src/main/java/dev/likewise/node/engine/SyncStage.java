@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,11 +40,12 @@ final class SyncStage implements Runnable, Effects {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A step, its generation, and a callback for when the step's effects were released or dropped. */
-    private record Waiting(Generation generation, CommittedStep step, Runnable released) {}
+    private record Waiting(Generation generation, long number, CommittedStep step, Runnable released) {}
 
     private final PublishedCounts counts;
     private final ShardViews views;
     private final EngineCounters counters;
+    private final CellFence fence;
     private final Consumer<Outcome> durable;
     private final Consumer<List<ShardSend>> links;
     private final Wakeup wakeup = new Wakeup();
@@ -51,6 +53,7 @@ final class SyncStage implements Runnable, Effects {
     private final AtomicLong outstanding = new AtomicLong();
     private final List<Waiting> batch = new ArrayList<>();
     private volatile CountWatch watch = CountWatch.NONE;
+    private volatile Optional<Engine.CommitWatch> commitWatch = Optional.empty();
     private volatile Predicate<List<Outcome>> holder = outcomes -> false;
     private volatile boolean stopping;
     private int generation;
@@ -65,11 +68,13 @@ final class SyncStage implements Runnable, Effects {
             PublishedCounts counts,
             ShardViews views,
             EngineCounters counters,
+            CellFence fence,
             Consumer<Outcome> durable,
             Consumer<List<ShardSend>> links) {
         this.counts = counts;
         this.views = views;
         this.counters = counters;
+        this.fence = fence;
         this.durable = durable;
         this.links = links;
     }
@@ -84,6 +89,14 @@ final class SyncStage implements Runnable, Effects {
         holder = by;
     }
 
+    void watchCommits(Engine.CommitWatch by) {
+        commitWatch = Optional.of(by);
+    }
+
+    Optional<Engine.CommitWatch> commitWatch() {
+        return commitWatch;
+    }
+
     CountWatch watch() {
         return watch;
     }
@@ -91,11 +104,12 @@ final class SyncStage implements Runnable, Effects {
     /**
      * Takes a step whose commit has returned. Any thread; never blocks.
      *
+     * @param number of the writer's last commit
      * @param released called when the step's effects were released or dropped
      */
-    void take(Generation of, CommittedStep step, Runnable released) {
+    void take(Generation of, long number, CommittedStep step, Runnable released) {
         outstanding.incrementAndGet();
-        queue.offer(new Waiting(of, step, released));
+        queue.offer(new Waiting(of, number, step, released));
         wakeup.ring();
     }
 
@@ -133,6 +147,7 @@ final class SyncStage implements Runnable, Effects {
             }
             if (isDurable(first, steps)) {
                 generation = first.number();
+                commitWatch.ifPresent(this::tellCommits);
                 CommittedStep.release(steps, this);
                 afterwards(views::checkJoined);
             } else {
@@ -145,6 +160,14 @@ final class SyncStage implements Runnable, Effects {
             batch.forEach(waiting -> waiting.released().run());
             outstanding.addAndGet(-batch.size());
             batch.clear();
+        }
+    }
+
+    private void tellCommits(Engine.CommitWatch told) {
+        for (Waiting waiting : batch) {
+            for (Outcome outcome : waiting.step().outcomes()) {
+                outcome.commit().ifPresent(commit -> told.durable(waiting.number(), commit, watch));
+            }
         }
     }
 
@@ -196,6 +219,10 @@ final class SyncStage implements Runnable, Effects {
     }
 
     private void tellOwner(RegisterWrite register) {
+        if (!fence.range().has(register.key())) {
+            // A cell that drops the other half's likes must not tell their users of an unlike.
+            return;
+        }
         Register before = register.before().register();
         Register after = register.after().register();
         int relation = register.key().subject().relation();

@@ -14,6 +14,8 @@ import dev.likewise.replication.replica.Outcome;
 import dev.likewise.replication.replica.Stepper;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Receipt;
+import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +60,8 @@ final class Writer implements Runnable {
             ShardViews views,
 
             SyncStage sync,
-            EngineCounters counters) {}
+            EngineCounters counters,
+            CellFence fence) {}
 
     private final Context context;
     private final ReplicaDriver driver;
@@ -69,6 +73,11 @@ final class Writer implements Runnable {
 
     /** The generation of the driver's replicas. The writer makes no step in another one. */
     private Generation loaded;
+
+    /** Held while a commit is written and numbered, so that a frozen view of a shard has an exact number. */
+    private final Object committing = new Object();
+
+    private long commitNumber;
 
     private volatile Generation left;
     private volatile boolean stopping;
@@ -122,6 +131,14 @@ final class Writer implements Runnable {
     /** Whether this writer has seen that a generation failed, and makes no more steps in it. */
     boolean hasLeft(Generation generation) {
         return left == generation;
+    }
+
+    /** See {@link Engine#moment}. Any thread; waits for a commit under way. */
+    ShardMoment moment(ShardReader shard, LongConsumer numbered) {
+        synchronized (committing) {
+            numbered.accept(commitNumber);
+            return shard.moment();
+        }
     }
 
     void wake() {
@@ -220,6 +237,10 @@ final class Writer implements Runnable {
     /** Gives a tap to the driver, or adds it to {@code late} if its age is unknown (ADR 0015). */
     private void takeTap(ShardInput input, List<Input.Tap> late) {
         PendingTap tap = (PendingTap) input.input();
+        if (!tap.fits(context.fence().sealed())) {
+            context.sync().fail(List.of(tap), "another cell has taken over this user");
+            return;
+        }
         if (tap.dated().isEmpty()) {
             TapRequest.Age age = tap.request().age();
             if (!context.pauses().knowsAge(age)) {
@@ -241,7 +262,7 @@ final class Writer implements Runnable {
     private void step(Generation generation, Now now) {
         CommittedStep step = driver.step(now, (commits, outcomes) -> commit(generation, now, commits, outcomes));
         backlog.acquireUninterruptibly();
-        context.sync().take(generation, step, backlog::release);
+        context.sync().take(generation, commitNumber, step, backlog::release);
     }
 
     /** Writes the changes of all shards and the receipts of their taps, atomically. */
@@ -262,7 +283,10 @@ final class Writer implements Runnable {
             return false;
         }
         long begun = System.nanoTime();
-        generation.store().commit(commits, receipts, TimeUnit.MICROSECONDS.toMillis(now.wallMicros()));
+        synchronized (committing) {
+            generation.store().commit(commits, receipts, TimeUnit.MICROSECONDS.toMillis(now.wallMicros()));
+            commitNumber++;
+        }
         context.counters().observer.committed(System.nanoTime() - begun, taps);
         context.counters().commits.increment();
         return true;

@@ -6,6 +6,7 @@ import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Retirements;
@@ -36,6 +37,7 @@ public record HttpBackend(
         Retirements retirements,
         Backups backups,
         Erasures erasures,
+        OwnCell cell,
         Optional<Faults> faults,
         SortedMap<String, String> config,
         Observed observed,

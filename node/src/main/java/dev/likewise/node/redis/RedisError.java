@@ -34,4 +34,9 @@ final class RedisError extends RuntimeException {
         }
         return new RedisError((problem.retrySeconds() > 0 ? "TRYAGAIN " : "ERR ") + problem.getMessage());
     }
+
+    /** A member is a user of another cell. */
+    static RedisError misdirected() {
+        return new RedisError("MISDIRECTED another cell has this user; connect to a gateway");
+    }
 }

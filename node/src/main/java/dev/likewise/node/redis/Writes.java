@@ -114,6 +114,10 @@ final class Writes {
                     services.view().isJoining() ? RedisError.loading() : new RedisError("READONLY " + refusal.get()));
             return true;
         }
+        if (!tap.fits(taps.range())) {
+            tap.end(Outcome.REFUSED, RedisError.misdirected());
+            return true;
+        }
         if (System.nanoTime() - tap.request().age().readAt() > PATIENCE_NANOS) {
             services.counters().sheds().count(ShedReason.TAPS);
             tap.end(Outcome.SHED, new RedisError("TRYAGAIN too many taps are waiting"));

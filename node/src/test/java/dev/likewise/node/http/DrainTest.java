@@ -140,6 +140,7 @@ class DrainTest {
                     new FakeRetirements(),
                     new FakeBackups(),
                     new FakeErasures(),
+                    new FakeCell(node),
                     Optional.empty(),
                     new TreeMap<>(),
                     Observed.nothing(),

@@ -46,6 +46,7 @@ final class LoadTarget {
                         new FakeRetirements(),
                         new FakeBackups(),
                         new FakeErasures(),
+                        new FakeCell(node),
                         Optional.empty(),
                         new TreeMap<>(),
                         Observed.nothing(),

@@ -115,6 +115,7 @@ class OpenApiTest {
                 new FakeRetirements(),
                 new FakeBackups(),
                 new FakeErasures(),
+                new FakeCell(node),
                 Optional.of(new FakeFaults()),
                 new TreeMap<>(),
                 Observed.nothing(),

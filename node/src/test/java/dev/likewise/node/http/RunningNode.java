@@ -28,6 +28,7 @@ final class RunningNode implements AutoCloseable {
     final FakeRetirements retirements = new FakeRetirements();
     final FakeBackups backups = new FakeBackups();
     final FakeErasures erasures = new FakeErasures();
+    final FakeCell cell = new FakeCell(node);
     /** What was counted. */
     final HttpCounters counters = new HttpCounters();
 
@@ -77,6 +78,7 @@ final class RunningNode implements AutoCloseable {
                 retirements,
                 backups,
                 erasures,
+                cell,
                 withFaults ? Optional.of(faults) : Optional.empty(),
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
                 metrics.observed(),

@@ -243,6 +243,10 @@ final class BatchRoute implements Route {
                     next++;
                     refuse(line, services.taps().notWritable());
                 }
+                case MISDIRECTED -> {
+                    next++;
+                    refuse(line, services.taps().misdirected());
+                }
             }
         }
 

@@ -191,6 +191,7 @@ public final class Forwarding {
         VisitReply reply = new VisitReply(visit, server.nextLoop());
         reply.guard(() -> {
             String user = Query.checkedId("user", request.getUser());
+            taps.requireOwn(user);
             rates.countUser(user);
             if (request.hasTap()) {
                 taps.takeHere(tap(user, visit), reply);
@@ -267,7 +268,7 @@ public final class Forwarding {
         public void refuse(ProblemException problem) {
             boolean isTap = visit.request().hasTap();
             switch (problem.type()) {
-                case NOT_WRITABLE, CLOCK_REFUSED -> decline();
+                case NOT_WRITABLE, CLOCK_REFUSED, MISDIRECTED -> decline();
                 case NOT_READABLE, OUTCOME_UNKNOWN -> {
                     // A tap may be on the disk. It gets no answer, so that the next node takes it above the fence.
                     if (!isTap) {

@@ -5,7 +5,9 @@ import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.SubjectHash;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Session.SessionOverlay;
@@ -64,6 +66,7 @@ public final class TapService {
     private final Receipts receipts;
     private final Siblings siblings;
     private final NodeView view;
+    private final OwnCell cell;
     private final Clock clock;
     private final LikeReader reader;
     private final ReadPool pool;
@@ -139,6 +142,7 @@ public final class TapService {
         this.receipts = backend.receipts();
         this.siblings = backend.siblings();
         this.view = backend.view();
+        this.cell = backend.cell();
         this.clock = backend.clock();
         this.reader = reader;
         this.pool = pool;
@@ -150,6 +154,7 @@ public final class TapService {
      * @throws ProblemException if the tap is refused at once; {@code reply} is not called then
      */
     public void take(TapRequest tap, Reply reply) {
+        requireOwn(tap.key());
         if (filter.judgesTaps()) {
             judged.acquire(tap.key(), release -> {
                 // On the loop: a long queue of refusals must not release itself by recursion.
@@ -205,6 +210,8 @@ public final class TapService {
 
     /** As {@link #take}, on this node. */
     void takeHere(TapRequest tap, Reply reply) {
+        // Not only in the engine: a receipt or a strict unlike would be judged by registers that the cell drops.
+        requireOwn(tap.key());
         if (tap.receiptKey().isPresent()) {
             claimAndTake(tap, reply, System.nanoTime() + KEY_WAIT_NANOS);
         } else if (tap.strict()) {
@@ -224,7 +231,28 @@ public final class TapService {
             case TAKEN -> {}
             case OVERLOADED -> throw overloaded();
             case NOT_WRITABLE -> throw notWritable();
+            case MISDIRECTED -> throw misdirected();
         }
+    }
+
+    /** @throws ProblemException 421 if the register belongs to another cell */
+    void requireOwn(RegisterKey key) {
+        if (!taps.range().has(key)) {
+            throw misdirected();
+        }
+    }
+
+    /** @throws ProblemException 421 if the user belongs to another cell */
+    void requireOwn(String user) {
+        UserRange range = taps.range();
+        if (!range.isAll() && !range.has(UserRange.positionOf(user))) {
+            throw misdirected();
+        }
+    }
+
+    /** Whether the columns in a tap's result are not the whole count: they are one shard's, or two cells'. */
+    private boolean tapsMiscount() {
+        return view.placement().spread() > 1 || cell.isDividing();
     }
 
     /** Submits a tap, unless it is a strict unlike without a like. Blocks for the disk. */
@@ -277,8 +305,7 @@ public final class TapService {
         }
 
         private void answer(TapResult result, Durability durability, LikeReader from) {
-            // If a post is spread over shards, the tap's shard knows only a part of the count.
-            PnVector columns = view.placement().spread() > 1 ? from.columns(key().subject()) : result.columns();
+            PnVector columns = tapsMiscount() ? from.columns(key().subject()) : result.columns();
             boolean hidden = from.isHidden(request().post(), request().user());
             TapOutcome outcome = request().outcome(result, columns);
             if (outcome.kind() == TapOutcome.Kind.NOT_LIKED) {
@@ -358,7 +385,7 @@ public final class TapService {
             return Optional.empty();
         }
         TapOutcome outcome = tap.outcome(result, result.columns());
-        boolean partial = view.placement().spread() > 1 && outcome.kind() != TapOutcome.Kind.NOT_LIKED;
+        boolean partial = tapsMiscount() && outcome.kind() != TapOutcome.Kind.NOT_LIKED;
         return tap.receipt(partial ? outcome.withCount(TapOutcome.COUNT_UNKNOWN) : outcome);
     }
 
@@ -601,6 +628,14 @@ public final class TapService {
     ProblemException notWritable() {
         return new ProblemException(ProblemType.NOT_WRITABLE, taps.refusal().orElse("for a moment"))
                 .retryAfter(RETRY_SECONDS);
+    }
+
+    ProblemException misdirected() {
+        return new ProblemException(
+                        ProblemType.MISDIRECTED,
+                        "this belongs to another cell than " + cell.name() + " (expected: a request to a gateway)")
+                .saying("map_version", (int)
+                        Math.min(Integer.MAX_VALUE, cell.map().version()));
     }
 
     static ProblemException clockRefused() {

@@ -31,6 +31,7 @@ public enum ProblemType {
     URI_TOO_LONG(414, "The request line is too long"),
     UNSUPPORTED_MEDIA_TYPE(415, "The body is of a type that is not read here"),
     EXPECTATION_FAILED(417, "The expectation cannot be met"),
+    MISDIRECTED(421, "Another cell has this user"),
     IDEMPOTENCY_KEY_REUSED(422, "The key was given before, with another request"),
     UPGRADE_REQUIRED(426, "This is spoken over a WebSocket"),
     TOO_MANY_REQUESTS(429, "Too many requests in a short time"),

@@ -482,6 +482,13 @@ paths:
             The `Likewise-Cursor` of the page before. Leave it out for the first page.
           schema:
             type: string
+        - name: not_before
+          in: query
+          description: |
+            Your last cursor for `/v1/changes`. A node that lacks changes before it answers 503, because its export would
+            be older than your data.
+          schema:
+            type: string
         - name: limit
           in: query
           description: about the most lines in a page

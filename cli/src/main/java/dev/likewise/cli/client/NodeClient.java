@@ -229,6 +229,16 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
+     * The first page of an export that has all changes up to a cursor. A node that lacks some answers 503.
+     *
+     * @param notBefore a cursor for {@link #changes}
+     */
+    public ChangesPage exportNotBefore(Who who, String notBefore, boolean everything) {
+        HttpCall call = ofCluster(who, "export", everything ? "everything" : "likes", Optional.empty());
+        return caller.sendForText(call.withQuery("not_before", notBefore), ChangesPage::of);
+    }
+
+    /**
      * A page of the changes or of an export, as the node wrote it.
      *
      * @param route {@code changes} or {@code export}

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -19,11 +20,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the changes of a cluster, and gives them to a consumer. It stays with one node while that node answers. It makes
- * an export if the consumer has no cursor, or if no node that answers can go on from the cursor.
+ * an export if the consumer has no cursor, or if no node can go on from the cursor. That export comes from a node that has
+ * all that the consumer has read. Else the consumer would take likes back until that node has caught up.
  */
 public final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
     private static final Duration PAUSE = Duration.ofMillis(200);
+    /** After a 410, a node that is down gets this time to come back. It may be able to go on, which saves an export. */
+    private static final Duration RETURN_WAIT = Duration.ofMinutes(1);
+
     private static final int GONE = 410;
 
     private final List<NodeClient> nodes;
@@ -35,6 +40,9 @@ public final class Follower {
 
     private int current;
     private List<String> replicas = List.of();
+    /** The newest cursor of the changes. The consumer forgets it when an export begins. */
+    private Optional<String> lastCursor = Optional.empty();
+
     private boolean hasRead;
     private boolean isFailing;
     private boolean isCaughtUp;
@@ -115,11 +123,13 @@ public final class Follower {
 
     /** Reads one page. Returns false if the consumer needs an export. */
     private boolean follow(FeedConsumer consumer, String cursor) {
+        lastCursor = Optional.of(cursor);
         Optional<ChangesPage> read = ask(consumer, node -> node.changes(who.get(), cursor, consumer.wantsEverything()));
         if (read.isEmpty()) {
             return isStopped();
         }
         ChangesPage page = read.get();
+        lastCursor = Optional.of(page.cursor());
         nodeHasAll = !page.isBehind();
         if (!page.cursor().equals(cursor)) {
             consumer.changes(page.changes(), page.cursor());
@@ -140,7 +150,11 @@ public final class Follower {
     private void export(FeedConsumer consumer) {
         exporting = true;
         try {
-            Optional<ChangesPage> read = exportPage(consumer, Optional.empty());
+            Optional<ChangesPage> read = lastCursor.isEmpty()
+                    ? exportPage(consumer, Optional.empty())
+                    : ask(
+                            consumer,
+                            node -> node.exportNotBefore(who.get(), lastCursor.get(), consumer.wantsEverything()));
             // Only now: a consumer must not give up its cursor while no node can export.
             if (read.isPresent()) {
                 LOG.info("Reading an export from {}", nodes.get(current).url());
@@ -170,10 +184,11 @@ public final class Follower {
 
     /** Asks the nodes in turn, until one answers. Empty if the follower is stopped, or if the cursor is of no use. */
     private Optional<ChangesPage> ask(FeedConsumer consumer, Function<NodeClient, ChangesPage> call) {
+        OptionalLong goneSince = OptionalLong.empty();
         while (!isStopped()) {
             Failure gone = null;
             Failure failure = null;
-            boolean mayPass = false;
+            boolean isTemporary = false;
             for (int tried = 0; tried < nodes.size(); tried++, current = (current + 1) % nodes.size()) {
                 try {
                     ChangesPage page = call.apply(nodes.get(current));
@@ -184,14 +199,17 @@ public final class Follower {
                         gone = e;
                     }
                     failure = failure == null || !e.isTemporary() ? e : failure;
-                    mayPass |= e.isTemporary();
+                    isTemporary |= e.isTemporary();
                 }
             }
             if (gone != null) {
-                LOG.info("No node can go on from the cursor: {}", gone.getMessage());
-                return Optional.empty();
+                goneSince = OptionalLong.of(goneSince.orElseGet(time::nanos));
+                if (!isTemporary || time.nanos() - goneSince.getAsLong() >= RETURN_WAIT.toNanos()) {
+                    LOG.info("No node can go on from the cursor: {}", gone.getMessage());
+                    return Optional.empty();
+                }
             }
-            failed(failure, mayPass);
+            failed(failure, isTemporary);
             rest(consumer);
         }
         return Optional.empty();
@@ -206,8 +224,8 @@ public final class Follower {
     }
 
     /** At the start, a refusal is a mistake in the command. Later it is an expired token, which somebody will replace. */
-    private void failed(Failure failure, boolean mayPass) {
-        if (!hasRead && !mayPass) {
+    private void failed(Failure failure, boolean isTemporary) {
+        if (!hasRead && !isTemporary) {
             throw failure;
         }
         failures.increment();

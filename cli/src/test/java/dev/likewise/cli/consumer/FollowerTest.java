@@ -47,6 +47,7 @@ class FollowerTest {
 
     private final ConcurrentLinkedQueue<Move> moves = new ConcurrentLinkedQueue<>();
     private MeterRegistry meters = new SimpleMeterRegistry();
+    private Time time = Time.SYSTEM;
     private TestCluster cluster;
     private Follower follower;
     private CompletableFuture<Void> running;
@@ -109,6 +110,7 @@ class FollowerTest {
 
     @Test
     void tapsThatWereLostWithADiskAreTakenBack() throws Exception {
+        time = new FastTime();
         Node us = cluster.start(cluster.config("us").with("found", "true").with("stop-ship-timeout", "10ms"));
         Node eu = cluster.found("eu");
         likes(us, 0, 10);
@@ -158,28 +160,89 @@ class FollowerTest {
 
     @Test
     void aConsumerThatWasAwayLongerThanTheRetentionIsMended() throws Exception {
-        Node us = cluster.start(cluster.config("us")
-                .with("found", "true")
-                .with("events-retention", "0ms")
-                .with("trim-every", "10ms"));
+        Node us = foundForgetful("us");
         likes(us, 0, 20);
         follow(us);
         awaitSum(20);
         stopFollowing();
         tap(us, "p0", "u0", false).get();
         likes(us, 20, 25);
-        try (NodeClient client = client(us);
+        awaitGone(us);
+
+        follow(us);
+
+        awaitSum(24);
+        assertThat(moves).hasSize(26).filteredOn(move -> move.delta() < 0).hasSize(1);
+    }
+
+    @Test
+    void anExportWaitsForANodeThatHasAllThatTheConsumerHasRead() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = foundForgetful("eu");
+        cluster.found("ap");
+        likes(us, 0, 10);
+        cluster.awaitConverged();
+        follow(us);
+        awaitSum(10);
+        us.faults().orElseThrow().putLinkFault("eu", CUT);
+        us.faults().orElseThrow().putLinkFault("ap", CUT);
+        likes(us, 10, 30);
+        awaitSum(30);
+        stopFollowing();
+        likes(eu, 30, 31);
+        awaitGone(eu);
+
+        follow(eu);
+        await().atMost(LIMIT).until(() -> failures() > 1 || exports() > 0);
+        assertThat(exports()).isZero();
+        us.faults().orElseThrow().healLink("eu");
+        us.faults().orElseThrow().healLink("ap");
+
+        awaitSum(31);
+        assertThat(moves).noneMatch(move -> move.delta() < 0);
+    }
+
+    @Test
+    void aNodeThatIsDownForAMomentGoesOnWithoutAnExport() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = foundForgetful("eu");
+        likes(us, 0, 10);
+        cluster.awaitConverged();
+        follow(us);
+        awaitSum(10);
+        stopFollowing();
+        likes(us, 10, 20);
+        cluster.awaitConverged();
+        awaitGone(eu);
+        String port = "127.0.0.1:" + us.httpAddress().getPort();
+        List<NodeClient> clients = List.of(client(us), client(eu));
+        cluster.stop("us");
+
+        follow(clients);
+        await().atMost(LIMIT).until(() -> failures() > 1 || exports() > 0);
+        cluster.start(cluster.config("us").with("found", "true").with("http", port));
+
+        awaitSum(20);
+        assertThat(exports()).isZero();
+    }
+
+    /** A node that keeps no changes. */
+    private Node foundForgetful(String region) throws Exception {
+        return cluster.start(cluster.config(region)
+                .with("found", "true")
+                .with("events-retention", "0ms")
+                .with("log-retention", "0ms")
+                .with("trim-every", "10ms"));
+    }
+
+    private void awaitGone(Node node) {
+        try (NodeClient client = client(node);
                 Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> {})) {
             String cursor = ledger.cursor().orElseThrow();
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThatThrownBy(() -> client.changes(Who.ANONYMOUS, cursor, false))
                             .hasMessageContaining("410"));
         }
-
-        follow(us);
-
-        awaitSum(24);
-        assertThat(moves).hasSize(26).filteredOn(move -> move.delta() < 0).hasSize(1);
     }
 
     /** No peer has seen the lost records, so no replica is retired, and new records get their numbers. */
@@ -261,9 +324,12 @@ class FollowerTest {
     }
 
     private void follow(Node... nodes) {
-        List<NodeClient> clients = Stream.of(nodes).map(FollowerTest::client).toList();
+        follow(Stream.of(nodes).map(FollowerTest::client).toList());
+    }
+
+    private void follow(List<NodeClient> clients) {
         meters = new SimpleMeterRegistry();
-        Follower started = new Follower(clients, () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+        Follower started = new Follower(clients, () -> Who.ANONYMOUS, time, meters);
         follower = started;
         running = CompletableFuture.runAsync(
                 () -> {
@@ -295,6 +361,10 @@ class FollowerTest {
         await().atMost(LIMIT)
                 .untilAsserted(() ->
                         assertThat(moves.stream().mapToLong(Move::delta).sum()).isEqualTo(sum));
+    }
+
+    private double failures() {
+        return meters.get("likewise.consumer.failures").counter().count();
     }
 
     private double exports() {

@@ -171,7 +171,12 @@ final class ReadCases {
     private static List<ApiCase> changes() {
         ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3");
         ApiCase export = ApiCase.of(
-                "an export", "GET", "/v1/export", "/v1/export?of=likes&limit=3&after=" + exportCursor(0, 0, ""));
+                "an export",
+                "GET",
+                "/v1/export",
+                "/v1/export?of=likes&limit=3&not_before="
+                        + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
+                        + exportCursor(0, 0, ""));
         return List.of(
                 changes.after(Givens::hidden).after(Givens::likedByThree),
                 changes.named("changed counts").to("/v1/changes?of=counts").after(Givens::likedByThree),
@@ -185,6 +190,9 @@ final class ReadCases {
                         .to("/v1/changes?after=" + EVENTS_CURSOR)
                         .refusedFor("after"),
                 export.after(Givens::likedByThree),
+                export.named("an export at a node that is behind")
+                        .to("/v1/export?not_before=" + aheadCursor())
+                        .refused(503, "not-readable"),
                 export.named("a forged export of saves")
                         .to("/v1/export?after=" + exportCursor(0, Relation.SAVE, "p\nu"))
                         .refusedFor("after"),

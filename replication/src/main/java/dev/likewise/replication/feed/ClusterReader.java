@@ -177,6 +177,21 @@ public final class ClusterReader {
         return new Page(writes, subjects, at, !byTime.isEmpty());
     }
 
+    /**
+     * Whether this node lacks records, or a retirement, that a consumer at this position has read, and can still get them.
+     * An export of this node would then take likes back for a while.
+     */
+    public boolean isBehind(ClusterPosition position) {
+        return (position.isAheadOf(end()) || lacksRetirement(position)) && !isOfLostData(position);
+    }
+
+    private boolean lacksRetirement(ClusterPosition position) {
+        return members.asMap().keySet().stream()
+                .anyMatch(origin -> !origin.equals(self)
+                        && !retired.contains(origin)
+                        && position.closed().contains(ClusterPosition.hash(origin)));
+    }
+
     /** Whether a position is in a log that an older disk has replaced, or in an earlier cluster of this name. */
     private boolean isOfLostData(ClusterPosition after) {
         List<ReplicaId> known =

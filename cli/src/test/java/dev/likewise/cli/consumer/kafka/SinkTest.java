@@ -9,6 +9,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.FastTime;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
@@ -520,7 +521,7 @@ class SinkTest {
                             URI.create("http://127.0.0.1:" + node.httpAddress().getPort()))
                     .map(url -> new NodeClient(url, false, Trust.USUAL, Duration.ofSeconds(30), detail -> {}))
                     .toList();
-            follower = new Follower(clients, () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+            follower = new Follower(clients, () -> Who.ANONYMOUS, new FastTime(), meters);
             Sink sink = new Sink(settings, to, dir.resolve("sink-" + directory), spreadAbove, time, meters);
             ended = CompletableFuture.runAsync(
                     () -> {

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
  */
 public final class ClusterRoutes {
     private static final String AFTER = EventCursors.AFTER;
+    private static final String NOT_BEFORE = "not_before";
     private static final String CHANGES = "changes";
     private static final String BEHIND = "Likewise-Behind-Cursor";
     private static final String REPLICAS = "Likewise-Replicas";
@@ -94,7 +96,7 @@ public final class ClusterRoutes {
     }
 
     private void changes(Request request, Responder responder) {
-        Of of = of(request);
+        Of of = of(request, AFTER);
         int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
         String text = request.query().text(AFTER);
         // Empty stands for the end, which only the read knows.
@@ -102,9 +104,9 @@ public final class ClusterRoutes {
             case "0" -> Optional.of(ClusterPosition.START);
             case "end" -> Optional.empty();
             default ->
-                Optional.of(open(CHANGES, text, bytes -> ClusterPosition.readFrom(bytes, shards))
-                        .orElseThrow(() ->
-                                unknown("the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
+                Optional.of(position(text)
+                        .orElseThrow(() -> unknown(
+                                AFTER, "the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
         };
         services.credentials().requireScope(request, of.scope);
         services.respondFromDisk(
@@ -141,7 +143,7 @@ public final class ClusterRoutes {
     }
 
     private void export(Request request, Responder responder) {
-        Of of = of(request);
+        Of of = of(request, AFTER, NOT_BEFORE);
         int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
         Optional<ExportPlace> after = Optional.ofNullable(request.query().text(AFTER))
                 .map(
@@ -149,9 +151,33 @@ public final class ClusterRoutes {
                                 .filter(place -> place.isWithin(of))
                                 .orElseThrow(
                                         () -> unknown(
+                                                AFTER,
                                                 "the Likewise-Cursor of the page before, or none; the cursor of the last page is for /v1/changes")));
+        Optional<ClusterPosition> notBefore = Optional.ofNullable(
+                        request.query().text(NOT_BEFORE))
+                .map(text ->
+                        position(text).orElseThrow(() -> unknown(NOT_BEFORE, "a cursor for /v1/changes, or none")));
         services.credentials().requireScope(request, of.scope);
-        services.pool().runBulk(responder, () -> responder.respond(read(reader -> export(reader, of, after, limit))));
+        services.pool()
+                .runBulk(
+                        responder,
+                        () -> responder.respond(read(reader -> {
+                            notBefore.ifPresent(position -> requireNotBehind(reader, position));
+                            return export(reader, of, after, limit);
+                        })));
+    }
+
+    private static void requireNotBehind(ClusterReader reader, ClusterPosition position) {
+        if (reader.isBehind(position)) {
+            throw new ProblemException(
+                            ProblemType.NOT_READABLE,
+                            "this node lacks changes that you have read at another; ask that one, or wait. If its disk is lost, retire it")
+                    .retryAfter(RETRY_SECONDS);
+        }
+    }
+
+    private Optional<ClusterPosition> position(String cursor) {
+        return open(CHANGES, cursor, bytes -> ClusterPosition.readFrom(bytes, shards));
     }
 
     private Response export(ClusterReader reader, Of of, Optional<ExportPlace> after, int limit) {
@@ -236,9 +262,11 @@ public final class ClusterRoutes {
                 .with(EventsRoute.MORE, Boolean.toString(more));
     }
 
-    private static Of of(Request request) {
+    private static Of of(Request request, String... cursors) {
         // A misspelt parameter would begin at the start, or give other lines.
-        request.query().requireOnly(Set.of("of", AFTER, "limit", "user"), "expected: of, after, limit");
+        Set<String> known = new HashSet<>(List.of("of", "limit", "user"));
+        known.addAll(List.of(cursors));
+        request.query().requireOnly(known, "expected: of, " + String.join(", ", cursors) + ", limit");
         String word = request.query().text("of");
         for (Of of : Of.values()) {
             if (word == null || word.equals(of.name().toLowerCase(Locale.ROOT))) {
@@ -264,9 +292,9 @@ public final class ClusterRoutes {
         }
     }
 
-    private static ProblemException unknown(String expected) {
+    private static ProblemException unknown(String parameter, String expected) {
         return ProblemException.field(
-                AFTER, "after: not a cursor of this route and cluster (expected: " + expected + ")");
+                parameter, parameter + ": not a cursor of this route and cluster (expected: " + expected + ")");
     }
 
     /**

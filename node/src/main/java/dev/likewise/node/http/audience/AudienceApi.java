@@ -129,7 +129,7 @@ public final class AudienceApi implements AutoCloseable {
     private final class ViewsRoute implements Route {
         @Override
         public void admit(Request request) {
-            if (services.credentials().areMissing(request)) {
+            if (!request.isForwarded() && services.credentials().areMissing(request)) {
                 throw services.credentials().missing();
             }
         }

@@ -114,7 +114,12 @@ public final class CommentsApi implements AutoCloseable {
 
     /** The discussion under the post of a request. */
     static Discussion discussion(Services services, Request request, String viewer) {
-        return new Discussion(services.reader(), request.pathId("post"), viewer, SessionToken.of(request, viewer));
+        return new Discussion(
+                services.reader(),
+                request.pathId("post"),
+                viewer,
+                SessionToken.of(request, viewer),
+                request.hidesCounts());
     }
 
     /** The id of the comment in a request's path. */

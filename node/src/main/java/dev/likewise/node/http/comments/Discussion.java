@@ -78,6 +78,7 @@ final class Discussion {
     private final String post;
     private final String viewer;
     private final Session session;
+    private final boolean hidesCounts;
 
     // Read when they are first needed; most pages need none of them.
     private Optional<String> author;
@@ -86,6 +87,12 @@ final class Discussion {
 
     /** @param viewer {@code null} for an anonymous read */
     Discussion(LikeReader reader, String post, String viewer, Session session) {
+        this(reader, post, viewer, session, false);
+    }
+
+    /** @param hidesCounts whether the viewer wants to see no counts, by a setting in another cell */
+    Discussion(LikeReader reader, String post, String viewer, Session session, boolean hidesCounts) {
+        this.hidesCounts = hidesCounts;
         this.reader = reader;
         this.post = post;
         this.viewer = viewer;
@@ -317,7 +324,7 @@ final class Discussion {
         Register own = viewer == null ? Register.NEVER : reader.register(new RegisterKey(likes, viewer));
         SessionOverlay like = SessionOverlay.of(own, session.tapOn(likes.id()));
         long count = like.count(reader.columns(likes));
-        if (!reader.isHidden(likes.id(), viewer)) {
+        if (!hidesCounts && !reader.isHidden(likes.id(), viewer)) {
             json.plain(",\"likes\":").number(count);
         }
         if (viewer != null) {

@@ -97,13 +97,18 @@ public final class TapRoute implements Route {
                         age(request),
                         key(request))
                 .reacting(reaction(request));
-        HttpReply reply = new HttpReply(tap, session, responder, counters, reactions);
+        HttpReply reply = new HttpReply(tap, session, responder, counters, reactions, request.hidesCounts());
         return () -> reply.guard(() -> taps.take(tap, reply));
     }
 
     /** Answers the request: 201 for a new like, else 200, with the session after the tap. */
     private record HttpReply(
-            TapRequest tap, Session session, Responder responder, TapCounters counters, Reactions reactions)
+            TapRequest tap,
+            Session session,
+            Responder responder,
+            TapCounters counters,
+            Reactions reactions,
+            boolean hidesCounts)
             implements TapService.Reply {
         @Override
         public Executor executor() {
@@ -121,7 +126,8 @@ public final class TapRoute implements Route {
             boolean created = answer.outcome().liked() && answer.outcome().kind() == TapOutcome.Kind.CHANGED;
             JsonBytes json =
                     new JsonBytes(USUAL_BYTES + tap.post().length() + tap.user().length());
-            Answers.tap(json.raw('{'), answer, reactions).raw('}');
+            Answers.tap(json.raw('{'), hidesCounts ? answer.withoutCounts() : answer, reactions)
+                    .raw('}');
             Response response = Response.of(
                             created ? HttpResponseStatus.CREATED : HttpResponseStatus.OK, Answers.TAP, json)
                     .with(Answers.SESSION, SessionToken.encode(tap.user(), answer.addTo(session)));

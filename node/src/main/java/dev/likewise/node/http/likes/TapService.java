@@ -129,6 +129,10 @@ public final class TapService {
                     : session;
         }
 
+        Answer withoutCounts() {
+            return new Answer(key, outcome, durability, true, replayed, current, reactions);
+        }
+
         /** The label of this answer in metrics. */
         public TapCounters.Outcome counted() {
             return replayed ? TapCounters.Outcome.REPLAYED : TapService.counted(outcome.kind());

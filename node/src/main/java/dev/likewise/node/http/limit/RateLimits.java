@@ -57,6 +57,11 @@ public final class RateLimits {
                 : Optional.of(new Buckets<>(whose, calls, Duration.ofMinutes(1), calls, settings.bucketsMax(), nanos));
     }
 
+    /** The address of a request's client. It is not that of a trusted proxy. */
+    public InetAddress clientOf(Request request) {
+        return clients.of(request.client(), request.headers());
+    }
+
     /** The limit by address. */
     public Gate gate() {
         return addresses.<Gate>map(gate -> gate).orElse(Gate.OPEN);
@@ -106,9 +111,8 @@ public final class RateLimits {
     public void countComment(Request request, String user) {
         // The user comes first, so that one refused user cannot use up the comments of a shared address.
         commentsOfUsers.ifPresent(buckets -> requireToken(buckets.tryTake(user), "comments of this user"));
-        commentsOfAddresses.ifPresent(buckets -> requireToken(
-                buckets.tryTake(Network.of(clients.of(request.client(), request.headers()))),
-                "comments of this address"));
+        commentsOfAddresses.ifPresent(
+                buckets -> requireToken(buckets.tryTake(Network.of(clientOf(request))), "comments of this address"));
     }
 
     /**

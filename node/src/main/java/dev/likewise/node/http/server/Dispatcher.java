@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -188,21 +189,39 @@ public final class Dispatcher {
         });
     }
 
-    /** Runs a read that a sibling has admitted, and whose user it has identified. */
+    /**
+     * Runs a request whose caller a sibling or a gateway has identified.
+     *
+     * @param user {@code null} for an anonymous caller
+     */
     void runForwarded(String user, ForwardedRead read, HttpServer server, Responder responder) {
         HttpRequest head = new DefaultHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(read.getMethod()), read.getTarget(), HeaderBlock.UNCHECKED);
         head.headers().set(HeaderNames.SESSION, read.getSession());
+        for (int i = 0; i + 1 < read.getHeadersCount(); i += 2) {
+            head.headers().add(read.getHeaders(i), read.getHeaders(i + 1));
+        }
         Request.Target target = Request.Target.parse(head.uri());
         Router.Match match = router.find(target.path());
         if (match == null) {
             throw new ProblemException(ProblemType.NOT_READABLE, "this version does not have the path");
         }
-        Request request =
-                new Request(head, target, match.resource().spec(head.method()), match, null, System.nanoTime(), server);
+        Request request = new Request(
+                head, target, match.resource().spec(head.method()), match, client(read), System.nanoTime(), server);
         request.setCaller(new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted()));
-        request.setBody(read.getBody().toByteArray());
+        request.setForwarded(read);
+        request.spec().route().admit(request);
         request.spec().route().handle(request, responder);
+    }
+
+    private static InetAddress client(ForwardedRead read) {
+        try {
+            return read.getClient().isEmpty()
+                    ? null
+                    : InetAddress.getByAddress(read.getClient().toByteArray());
+        } catch (UnknownHostException e) {
+            throw ProblemException.field("client", "client: " + read.getClient().size() + " bytes (expected: 4 or 16)");
+        }
     }
 
     /** @param request {@code null} if the request reached no route */

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.AsciiString;
 import java.net.InetAddress;
 import java.util.Iterator;
 import java.util.List;
@@ -13,6 +14,10 @@ import java.util.List;
 /** One request as a route sees it. Read by one thread at a time. */
 public final class Request {
     private static final byte[] NO_BODY = new byte[0];
+
+    /** The headers that the routes of comments read, besides the session. */
+    private static final List<AsciiString> HEADERS_OF_WRITES =
+            List.of(HeaderNames.IDEMPOTENCY_KEY, HeaderNames.PREFER, HeaderNames.TAP_AGE, HeaderNames.TAP_TIME);
 
     private final RouteSpec spec;
     private final Router.Match match;
@@ -24,6 +29,8 @@ public final class Request {
     private final long readAfter;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
+    private boolean forwarded;
+    private boolean hidesCounts;
     private long begun = System.nanoTime();
 
     Request(
@@ -134,9 +141,20 @@ public final class Request {
         return headers;
     }
 
-    /** Whether a sibling has forwarded this request. */
+    /** Whether a sibling or a gateway has forwarded this request. */
     public boolean isForwarded() {
-        return client == null;
+        return forwarded;
+    }
+
+    /** Whether a gateway says that the user wants to see no counts. This cell may not have the user's settings. */
+    public boolean hidesCounts() {
+        return hidesCounts;
+    }
+
+    void setForwarded(ForwardedRead sent) {
+        forwarded = true;
+        hidesCounts = sent.getHidesCounts();
+        body = sent.getBody().toByteArray();
     }
 
     /** This read for the home of its user. Of the headers it keeps only the session. */
@@ -151,7 +169,21 @@ public final class Request {
                 .build();
     }
 
-    /** The other end of the connection: the client itself, or a proxy. {@code null} for a forwarded request. */
+    /**
+     * This read or write for a cell.
+     *
+     * @param address of the client itself, not of a proxy
+     */
+    public ForwardedRead.Builder toCell(InetAddress address) {
+        ForwardedRead.Builder sent = toForward().toBuilder().setClient(ByteString.copyFrom(address.getAddress()));
+        for (AsciiString name : HEADERS_OF_WRITES) {
+            headers.getAll(name)
+                    .forEach(value -> sent.addHeaders(name.toString()).addHeaders(value));
+        }
+        return sent;
+    }
+
+    /** The other end of the connection: the client itself, or a proxy. {@code null} for a sibling's request. */
     public InetAddress client() {
         return client;
     }

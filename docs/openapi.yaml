@@ -606,6 +606,39 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/posts:warm:
+    post:
+      operationId: warm
+      tags: [likes]
+      summary: Read posts into memory before many readers come.
+      description: |
+        A node warms itself. A gateway warms all nodes that it is linked to, and subscribes to the posts.
+        Needs the scope `posts:write` under `auth jwt`. A call can always be repeated.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/WarmOrder"
+      responses:
+        "200":
+          description: the posts are in memory
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Warmed"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/me/settings:
     parameters:
       - $ref: "#/components/parameters/user"
@@ -4453,6 +4486,39 @@ components:
           maxItems: 200
           items:
             $ref: "#/components/schemas/Id"
+    WarmOrder:
+      type: object
+      additionalProperties: false
+      required: [posts]
+      properties:
+        posts:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/Id"
+        seconds:
+          description: how long a gateway keeps the posts subscribed
+          type: integer
+          minimum: 1
+          maximum: 86400
+          default: 600
+    Warmed:
+      type: object
+      additionalProperties: false
+      required: [posts, nodes, nodes_failed]
+      properties:
+        posts:
+          type: integer
+          minimum: 1
+        nodes:
+          description: how many nodes have read the posts
+          type: integer
+          minimum: 1
+        nodes_failed:
+          description: how many nodes a gateway has asked in vain
+          type: integer
+          minimum: 0
     PostSettingsGiven:
       type: object
       required: [author, hide_count]

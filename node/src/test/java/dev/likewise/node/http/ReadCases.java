@@ -96,6 +96,8 @@ final class ReadCases {
                 forUser(lookup.named("a lookup for a user").to("/v1/likes:lookup?user=u1"))
                         .after(Givens::liked),
                 lookup,
+                ApiCase.of("warming", "POST", "/v1/posts:warm", "/v1/posts:warm")
+                        .sendingJson("{\"posts\":[\"p1\",\"p2\"],\"seconds\":60}"),
                 lookup.named("a hidden lookup").after(Givens::hidden),
                 forUser(liked).after(Givens::liked));
     }

@@ -45,7 +45,7 @@ final class CountRoutes {
     private static final List<String> EXTRAS = List.of("reactions", "comments", "shares", "viewers");
 
     /** The most posts of a call with comments. Each may need a first scan, and has up to 20 kB of text. */
-    private static final int PREVIEWS_MAX = 50;
+    static final int PREVIEWS_MAX = 50;
 
     private final Services services;
     private final MarkRoutes marks;
@@ -183,6 +183,16 @@ final class CountRoutes {
         return user == null
                 ? Response.of(HttpResponseStatus.OK, Answers.anonymous(freshness), json)
                 : Answers.forUser(json, user, session);
+    }
+
+    /** Reads all that a feed shows of these posts, their first likers and their authors. Blocks. */
+    void warm(List<String> posts) {
+        LikeReader reader = services.reader();
+        readPage(reader, posts, null, Session.EMPTY, Set.copyOf(EXTRAS));
+        for (String post : posts) {
+            reader.sample(Subject.post(post), reader.columns(Subject.post(post)));
+            reader.author(post);
+        }
     }
 
     /** {@code GET /v1/me/liked?posts=…}: which of these posts the user likes. */

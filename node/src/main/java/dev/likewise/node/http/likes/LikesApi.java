@@ -90,6 +90,9 @@ public final class LikesApi {
                 RouteSpec.get("/v1/posts/{post}/edges/{user}", inspect::register),
                 onceJoined(view, RouteSpec.get("/v1/posts/{post}/settings", settings::ofPost)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/posts/{post}/settings", settings::changePost),
+                onceJoined(
+                        view,
+                        RouteSpec.changeWithBody(HttpMethod.POST, WarmRoute.PATH, new WarmRoute(services, counts))),
                 onceJoined(view, RouteSpec.get("/v1/me/settings", settings::ofViewer)),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::changeViewer),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, rates, cors)),

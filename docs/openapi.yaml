@@ -425,6 +425,13 @@ paths:
             type: string
             enum: [likes, counts, everything]
             default: likes
+        - name: cell
+          in: query
+          description: |
+            The name of the node's cell. A node that has only some of the users answers 421 without it, because its
+            lines are only a part. A gateway serves all cells.
+          schema:
+            type: string
         - name: after
           in: query
           description: |
@@ -451,6 +458,8 @@ paths:
           $ref: "#/components/responses/Forbidden"
         "410":
           $ref: "#/components/responses/ChangesGone"
+        "421":
+          $ref: "#/components/responses/Problem"
         "429":
           $ref: "#/components/responses/SlowDown"
         "503":
@@ -476,6 +485,13 @@ paths:
             type: string
             enum: [likes, counts, everything]
             default: likes
+        - name: cell
+          in: query
+          description: |
+            The name of the node's cell. A node that has only some of the users answers 421 without it, because its
+            lines are only a part. A gateway serves all cells.
+          schema:
+            type: string
         - name: after
           in: query
           description: |
@@ -508,6 +524,8 @@ paths:
           $ref: "#/components/responses/Forbidden"
         "410":
           $ref: "#/components/responses/ChangesGone"
+        "421":
+          $ref: "#/components/responses/Problem"
         "429":
           $ref: "#/components/responses/SlowDown"
         "503":
@@ -2279,6 +2297,76 @@ paths:
           $ref: "#/components/responses/Problem"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/cells:
+    get:
+      operationId: cells
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: The map of the cells as this node knows it, and the node's own users.
+      responses:
+        "200":
+          description: the map; it has version 0 and no cells if the cluster is no cell
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Cells"
+        "403":
+          $ref: "#/components/responses/Problem"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/cells/{cell}/urls:
+    put:
+      operationId: putCellUrls
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Replaces the URLs of this node's cell in the map.
+      parameters:
+        - name: cell
+          in: path
+          required: true
+          description: the name of this node's cell
+          schema:
+            type: string
+          example: main
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [urls]
+              additionalProperties: false
+              properties:
+                urls:
+                  description: the admin port of each node, as gateways reach it
+                  type: array
+                  minItems: 1
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: "^https?://[^/?#@ ]+$"
+                    examples: ["http://main-eu:7080"]
+            example:
+              urls: ["http://main-eu:7080"]
+      responses:
+        "200":
+          description: the new map is durable
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Cells"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/state:
     get:
       operationId: state
@@ -4036,11 +4124,52 @@ components:
           type: object
           additionalProperties:
             type: integer
+    Cells:
+      type: object
+      required: [cell, range, dividing, version, cells]
+      properties:
+        cell:
+          description: the node's setting `cell`
+          type: string
+        range:
+          description: the positions of the users whose writes the node takes; `to` is the first one after them
+          type: object
+          required: [from, to]
+          properties:
+            from:
+              type: integer
+            to:
+              type: integer
+        dividing:
+          description: whether the node still has the likes of the other half
+          type: boolean
+        version:
+          type: integer
+        cells:
+          type: array
+          items:
+            type: object
+            required: [name, version, from, urls]
+            properties:
+              name:
+                type: string
+              version:
+                type: integer
+              from:
+                description: the cell's first position; 4294967296 if it has no users. It ends where the next cell begins.
+                type: integer
+              urls:
+                type: array
+                items:
+                  type: string
     Status:
       type: object
       required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, acks, durability, siblings, unsent_records, pending_shards, tombstones, audit]
       properties:
         cluster:
+          type: string
+        cell:
+          description: missing if the cluster has no map of cells
           type: string
         region:
           type: string

@@ -3,6 +3,7 @@ package dev.likewise.cli;
 import dev.likewise.cli.command.AuditCommand;
 import dev.likewise.cli.command.BackupCommand;
 import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.command.CellsCommand;
 import dev.likewise.cli.command.CommentCommand;
 import dev.likewise.cli.command.CommentsCommand;
 import dev.likewise.cli.command.CompareCommand;
@@ -114,6 +115,7 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new StatusCommand(shell))
                 .addSubcommand(new PeersCommand(shell))
                 .addSubcommand(new MembersCommand(shell))
+                .addSubcommand(CellsCommand.commandLine(shell))
                 .addSubcommand(new TopCommand(shell))
                 .addSubcommand(new RetireCommand(shell))
                 .addSubcommand(new EraseCommand.Forget(shell))

@@ -139,7 +139,7 @@ final class NodeInstance implements AutoCloseable {
         tapRecovery = new TapRecovery(home, engine);
         backups = new StoreBackups(
                 home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
-        eraser = new Eraser(config, engine, home.files(), clock);
+        eraser = new Eraser(config, engine, cell, home.files(), clock);
         watch = new DataWatch(home.files().dir(), engine::diskGone);
         engine.whenDoubted(why -> ended.accept(this, why));
         Beginning beginning = home.files().beginning();

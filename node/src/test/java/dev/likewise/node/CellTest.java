@@ -4,17 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasures;
+import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.ShardReader.PresentMember;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** Real nodes that are a cell: what they keep of the map, and whose writes they take. */
 class CellTest {
@@ -24,6 +48,8 @@ class CellTest {
     private static final CellMap TWO = CellMap.even(Map.of("a", URLS, "b", URLS));
     private static final UserRange LOWER = TWO.rangeOf("a");
     private static final UserRange UPPER = TWO.rangeOf("b");
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private TestCluster cluster;
 
@@ -98,5 +124,161 @@ class CellTest {
 
         assertThat(eu.cell().map()).isEqualTo(moved);
         assertThat(eu.cell().range()).isEqualTo(UserRange.ALL);
+    }
+
+    private static HttpResponse<String> call(InetSocketAddress port, String method, String target, String lines) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.getPort() + target))
+                .method(method, BodyPublishers.ofString(lines));
+        if (!lines.isEmpty()) {
+            request.header("Content-Type", "application/x-ndjson");
+        }
+        return HTTP.sendAsync(request.build(), BodyHandlers.ofString()).join();
+    }
+
+    private static HttpResponse<String> get(Node node, String target) {
+        return call(node.httpAddress(), "GET", target, "");
+    }
+
+    private static String exportOf(Node node, String of) {
+        StringBuilder lines = new StringBuilder();
+        String after = "";
+        while (true) {
+            HttpResponse<String> page = get(node, "/v1/export?cell=a&of=" + of + after);
+            assertThat(page.statusCode()).as(page.body()).isEqualTo(200);
+            lines.append(page.body());
+            if (page.headers().firstValue("Likewise-More").orElseThrow().equals("false")) {
+                return lines.toString();
+            }
+            after = "&after=" + page.headers().firstValue("Likewise-Cursor").orElseThrow();
+        }
+    }
+
+    @Test
+    void aNodeThatDividesShowsOnlyItsHalf() throws Exception {
+        Node eu = cluster.start(
+                cluster.config("eu").with("found", "true").with("cell", "a").with("redis", "127.0.0.1:0"));
+        like(eu, "p", users(LOWER, 3));
+        like(eu, "p", users(UPPER, 20));
+        String own = users(LOWER, 1).get(0);
+        String foreign = users(UPPER, 1).get(0);
+
+        eu.cell().change(TWO);
+
+        assertThat(call(eu.httpAddress(), "PUT", "/v1/me/likes/p?user=" + own, "")
+                        .body())
+                .contains("\"count\":3");
+        assertThat(eu.reads().members(Subject.post("p"), "", 3))
+                .extracting(PresentMember::member)
+                .containsExactlyInAnyOrderElementsOf(users(LOWER, 3));
+        for (String method : List.of("GET", "PUT")) {
+            HttpResponse<String> refused = call(eu.httpAddress(), method, "/v1/me/likes/p?user=" + foreign, "");
+            assertThat(refused.statusCode()).isEqualTo(421);
+            assertThat(refused.body()).contains("\"map_version\":2");
+        }
+        String batch = "{\"user\":\"" + foreign + "\",\"post\":\"q\",\"action\":\"like\"}\n";
+        assertThat(call(eu.httpAddress(), "POST", "/v1/likes:batch", batch + batch.replace(foreign, own))
+                        .body())
+                .contains("\"accepted\":1", "\"line\":1", "another cell");
+        String line = "{\"user\":\"" + foreign + "\",\"post\":\"q\",\"date_us\":1}\n";
+        assertThat(call(eu.adminAddress(), "POST", "/v1/admin/import?dry_run=true", line)
+                        .statusCode())
+                .isEqualTo(421);
+        try (Jedis redis =
+                new Jedis("127.0.0.1", eu.redisAddress().orElseThrow().getPort(), (int) LIMIT.toMillis())) {
+            assertThatThrownBy(() -> redis.sadd("r", foreign, own)).hasMessageStartingWith("MISDIRECTED");
+            assertThatThrownBy(() -> redis.sismember("p", foreign)).hasMessageStartingWith("MISDIRECTED");
+            assertThat(redis.scard("r")).isOne();
+        }
+        assertThat(get(eu, "/v1/changes").statusCode()).isEqualTo(421);
+        assertThat(exportOf(eu, "counts")).contains("{\"post\":\"p\",\"count\":3}");
+        assertThat(exportOf(eu, "everything").lines()).hasSize(5);
+        assertThat(get(eu, "/v1/changes?cell=a&of=everything").body())
+                .contains('"' + own + '"')
+                .doesNotContain('"' + foreign + '"', "\"map\"");
+    }
+
+    @Test
+    void aNodeAnswersOnlyForRangesThatItCanCount() throws Exception {
+        Node eu = found("a");
+        like(eu, "p", users(LOWER, 2));
+        like(eu, "p", users(UPPER, 3));
+        DatedTaps.write(eu.taps(), List.of(new Dated(RegisterKey.base("p"), 100, HybridTimestamp.ofMicros(1))));
+        Function<UserRange, Optional<Long>> count = range -> eu.cell()
+                .reads(range)
+                .map(reads -> reads.columns(Subject.post("p")).count());
+        assertThat(count.apply(LOWER)).isEmpty();
+
+        eu.cell().change(TWO);
+        eu.cell().linkedWhile(() -> true);
+        assertThat(count.apply(LOWER)).hasValue(102L);
+        assertThat(count.apply(UPPER)).isEmpty();
+        assertThat(count.apply(UserRange.ALL)).hasValue(105L);
+        eu.cell().linkedWhile(() -> false);
+        assertThat(count.apply(UserRange.ALL)).isEmpty();
+
+        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
+        assertThat(count.apply(UserRange.ALL)).as("after giving up").hasValue(105L);
+        like(eu, "p", users(UPPER, 4));
+    }
+
+    @Test
+    void aCountFromRegistersIsExactWhileTapsCome() throws Exception {
+        Node eu = found("a");
+        Node us = join("us", "b");
+        List<String> posts = IntStream.range(0, 40).mapToObj(n -> "p" + n).toList();
+        List<String> lower = users(LOWER, 100);
+        List<String> upper = users(UPPER, 60);
+        eu.cell().change(TWO);
+        await().atMost(LIMIT).until(() -> us.taps().range().equals(UPPER));
+
+        for (String post : posts) {
+            // The first read scans while these taps are between their commit and their sync.
+            List<CompletableFuture<TapResult>> taps = new ArrayList<>();
+            for (String user : lower) {
+                taps.add(TestCluster.tap(eu, post, user, true));
+            }
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofNanos(1))
+                    .atMost(LIMIT)
+                    .until(() -> eu.reads()
+                            .registers(List.of(RegisterKey.like(post, lower.get(0))))
+                            .get(0)
+                            .register()
+                            .present());
+            TestCluster.count(eu, post);
+            lower.stream().limit(30).forEach(user -> taps.add(TestCluster.tap(eu, post, user, false)));
+            upper.forEach(user -> taps.add(TestCluster.tap(us, post, user, true)));
+            TestCluster.await(taps);
+            assertThat(TestCluster.count(eu, post)).isEqualTo(70);
+        }
+        DatedTaps.change(eu.taps(), Map.of(RegisterKey.like("p0", lower.get(99)), CountingRule.put(2, Body.NONE)));
+
+        cluster.awaitConverged();
+        assertThat(posts).allMatch(post -> TestCluster.count(eu, post) == 70 && TestCluster.count(us, post) == 60);
+        assertThat(eu.reads().publishedColumns(Subject.post("p0")).count(2)).isOne();
+    }
+
+    @Test
+    void anOrderToForgetOutlastsADivision() throws Exception {
+        Node eu = found("a");
+        like(eu, "p", users(LOWER, 2));
+        like(eu, "p", users(UPPER, 3));
+        eu.cell().change(TWO);
+        List<Erasure> post = List.of(new Erasure(Erasure.Kind.POST, "p"));
+        Supplier<Erasures.State> state = () -> eu.erasures()
+                .look(post)
+                .toCompletableFuture()
+                .join()
+                .erasures()
+                .get(0)
+                .state();
+
+        eu.erasures().order(post).toCompletableFuture().join();
+        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 0);
+        await().atMost(LIMIT).during(Duration.ofSeconds(2)).until(() -> state.get() == Erasures.State.OPEN);
+
+        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
+        await().atMost(LIMIT).until(() -> state.get() == Erasures.State.REMOVED);
+        assertThat(TestCluster.count(eu, "p")).isZero();
     }
 }

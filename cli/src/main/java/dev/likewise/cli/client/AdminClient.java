@@ -2,6 +2,7 @@ package dev.likewise.cli.client;
 
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
+import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Health;
@@ -111,6 +112,18 @@ public final class AdminClient implements AutoCloseable {
     public List<MemberStatus> members() {
         return caller.send(get("v1", "admin", "members"), json -> json.list("members", MemberStatus.class))
                 .value();
+    }
+
+    /** The node's place among the cells; empty if its cluster has no map, or its version knows no cells. */
+    public Optional<Answer<CellStatus>> cells() {
+        return unlessNotFound(() -> caller.send(get("v1", "admin", "cells"), CellStatus.class))
+                .filter(answer -> answer.value().version() > 0);
+    }
+
+    /** Replaces the URLs of the node's own cell in the map. */
+    public Answer<CellStatus> changeUrls(String cell, List<String> urls) {
+        HttpCall call = who.call("PUT", "v1", "admin", "cells", cell, "urls");
+        return caller.send(call.withJson(JsonText.of(Map.of("urls", urls))), CellStatus.class);
     }
 
     /** The node's metrics; empty if it has none. */

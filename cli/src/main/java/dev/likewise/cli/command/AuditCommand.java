@@ -69,7 +69,8 @@ public final class AuditCommand extends ClientCommand {
             if (!posts.isEmpty()) {
                 throw Failure.usage("audit: give posts or receipts, not both");
             }
-            return receipts.run(adminClients(), repair, timeoutOr(Duration.ofHours(2)), output);
+            List<AdminClient> given = adminClients();
+            return receipts.run(given, cellsAround(given.get(0)), repair, timeoutOr(Duration.ofHours(2)), output);
         }
         List<String> names = checkPosts(posts);
         if (names.size() > Audits.POSTS_MAX) {

@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Trust;
@@ -123,14 +124,20 @@ public abstract class ClientCommand extends BaseCommand {
 
     /** A client for each {@code --admin}. */
     List<AdminClient> adminClients() {
+        return admins().stream().map(url -> adminClient(url, !isAdminGiven())).toList();
+    }
+
+    private AdminClient adminClient(URI url, boolean assumed) {
         // Never send a user's token to an admin port.
         Who who = new Who(Optional.empty(), adminToken(), Optional.empty());
-        Trust trust = trust();
-        List<AdminClient> nodes = admins().stream()
-                .map(url -> new AdminClient(url, !isAdminGiven(), who, trust, callTimeout(), output()::detail))
-                .toList();
-        nodes.forEach(node -> closers.add(node::close));
-        return nodes;
+        AdminClient node = new AdminClient(url, assumed, who, trust(), callTimeout(), output()::detail);
+        closers.add(node::close);
+        return node;
+    }
+
+    /** A node of each cell, beginning with this one. All cells must have the same admin token. */
+    CellNodes cellsAround(AdminClient node) {
+        return CellNodes.around(node, url -> adminClient(url, false));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -18,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,8 +51,9 @@ public abstract class EraseCommand extends ClientCommand {
     @Override
     protected final int run(Output output) {
         List<Erasure> erasures = erasures();
-        AdminClient node = adminClient("one node takes the order, and tells the others");
-        Orders before = ask(node, erasures, true);
+        CellNodes cells = cellsAround(adminClient("one node takes the order, and tells the others"));
+        boolean dividing = cells.parts().stream().anyMatch(CellNodes.Part::dividing);
+        Orders before = ask(cells, erasures, true);
         String what = things(before) + " of " + names(erasures);
         long unknown = before.erasures().stream()
                 .filter(one -> one.likes() + one.comments() == 0 && one.state() == State.UNKNOWN)
@@ -64,19 +68,43 @@ public abstract class EraseCommand extends ClientCommand {
         confirmation.require(
                 shell, "would remove " + what + ", in all regions and for good.", "forget", "nothing is removed");
         String audit = handOver(erasures.stream().map(Erasure::receipt).toList(), output);
-        ask(node, erasures, false);
+        ask(cells, erasures, false);
         Orders after = new Polling(shell.time(), timeoutOr(WAIT))
                 .until(
                         now -> hasEnded(now)
                                 || (likes(now) + comments(now) == 0
-                                        && !now.behind().isEmpty()),
-                        () -> ask(node, erasures, true));
+                                        && (dividing || !now.behind().isEmpty())),
+                        () -> ask(cells, erasures, true));
         if (output.isJson()) {
             output.json(json(before, after, false));
         } else {
-            print(output, what, after, audit);
+            print(output, what, after, dividing, audit);
         }
         return hasEnded(after) ? ExitCode.OK : ExitCode.NO;
+    }
+
+    /** Asks each cell: a post has likes in all of them, and a user has comments in the first. */
+    private static Orders ask(CellNodes cells, List<Erasure> erasures, boolean dryRun) {
+        return cells.parts().stream()
+                .map(part -> ask(part.node(), erasures, dryRun))
+                .reduce(EraseCommand::sum)
+                .orElseThrow();
+    }
+
+    private static Orders sum(Orders a, Orders b) {
+        List<Progress> sums = new ArrayList<>();
+        for (Progress one : a.erasures()) {
+            Progress other = b.erasures().get(sums.size());
+            sums.add(new Progress(
+                    one.receipt(),
+                    Collections.min(List.of(one.state(), other.state())),
+                    one.likes() + other.likes(),
+                    one.comments() + other.comments()));
+        }
+        List<String> behind = Stream.concat(a.behind().stream(), b.behind().stream())
+                .distinct()
+                .toList();
+        return new Orders(sums, behind, Math.max(a.goneWithinMs(), b.goneWithinMs()));
     }
 
     /** Asks in pieces, and joins the answers. */
@@ -127,11 +155,14 @@ public abstract class EraseCommand extends ClientCommand {
         return String.join(" and ", parts);
     }
 
-    private static void print(Output output, String what, Orders orders, String audit) {
+    private static void print(Output output, String what, Orders orders, boolean dividing, String audit) {
         if (hasEnded(orders)) {
             output.verdict(true, "removed " + what);
         } else if (likes(orders) + comments(orders) > 0) {
             output.verdict(false, "the node still removes " + things(orders) + "; it goes on by itself");
+        } else if (dividing && orders.behind().isEmpty()) {
+            output.verdict(false, "removed " + what + ", but a cell divides");
+            output.line("The order stays open, and ends by itself after the division.");
         } else {
             String away = orders.behind().isEmpty() ? "a node" : String.join(", ", orders.behind());
             output.verdict(false, "removed " + what + ", but not in " + away + ", which is away");

@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.AdminClient.ExportPage;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.dump.Dates;
@@ -27,7 +28,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -90,21 +93,30 @@ public final class ExportCommand extends ClientCommand {
         if (of != null) {
             return forConsumer(begun, output);
         }
-        AdminClient node = adminClient("each node has all likes");
-        Answer<NodeStatus> status = node.status();
-        if (!status.value().behind().isEmpty()) {
-            output.warning(status.label() + " lacks recent taps of "
-                    + String.join(", ", status.value().behind()) + ", and so will the export");
+        CellNodes cells = cellsAround(adminClient("one node has all likes, or knows the cells that have them"));
+        List<String> sources = new ArrayList<>();
+        for (CellNodes.Part part : cells.parts()) {
+            Answer<NodeStatus> status = part.node().status();
+            String source = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
+            if (!status.value().behind().isEmpty()) {
+                output.warning(source + " lacks recent taps of "
+                        + String.join(", ", status.value().behind()) + ", and so will the export");
+            }
+            sources.add(source);
         }
         String name = file.getFileName().toString();
         boolean ndjson = isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
         Exported done = write(begun, out -> {
-            writeDump(node, out, ndjson, output);
+            out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n");
+            for (CellNodes.Part part : cells.parts()) {
+                writeDump(part.node(), out, ndjson, output);
+            }
+            cells.requireSameRanges();
             return new Exported(file.toString(), likes, baseCounts, comments, settings, begun);
         });
         String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
                 + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
-                + status.label();
+                + String.join(", ", sources);
         return report(done, summary, output);
     }
 
@@ -194,7 +206,6 @@ public final class ExportCommand extends ClientCommand {
     private void writeDump(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
         // Progress would mix with lines on the same terminal.
         boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
-        out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n");
         Optional<String> cursor = Optional.empty();
         do {
             Optional<String> from = cursor;

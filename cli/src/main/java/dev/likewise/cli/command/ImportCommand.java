@@ -2,6 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
@@ -160,10 +161,11 @@ public final class ImportCommand extends ClientCommand {
         try {
             Dump.Options options = options(
                     copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant(), copied);
-            List<AdminClient> nodes = adminClients();
-            List<Answer<NodeStatus>> statuses = Unreachable.callAll(nodes, AdminClient::status);
+            List<AdminClient> given = adminClients();
+            List<Answer<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             Answer.requireDistinct(statuses, Answer::label);
             List<String> names = Answer.labels(statuses);
+            List<CellNodes> nodes = given.stream().map(this::cellsAround).toList();
             if (!copied) {
                 return move(open(file, options, output), options.dumpedMicros(), nodes, names, output);
             }
@@ -285,7 +287,7 @@ public final class ImportCommand extends ClientCommand {
         return dump;
     }
 
-    private int move(Dump dump, long dumpedMicros, List<AdminClient> nodes, List<String> names, Output output) {
+    private int move(Dump dump, long dumpedMicros, List<CellNodes> nodes, List<String> names, Output output) {
         long start = shell.time().nanos();
         Transfer transfer = new Transfer(dump, shell.time(), timeoutOr(PATIENCE), output);
         OptionalLong guard = force ? OptionalLong.empty() : OptionalLong.of(dumpedMicros);

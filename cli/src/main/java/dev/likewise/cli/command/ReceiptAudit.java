@@ -2,6 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -52,15 +53,27 @@ final class ReceiptAudit {
         return !given.isEmpty() || file != null;
     }
 
-    /** Returns the exit code: 0 if each name is gone from each of these nodes. */
-    int run(List<AdminClient> nodes, boolean repair, Duration within, Output output) {
+    /**
+     * Returns the exit code: 0 if each name is gone from each of the given nodes. If none of them is in some cell, this
+     * asks a node of that cell too.
+     */
+    int run(List<AdminClient> given, CellNodes cells, boolean repair, Duration within, Output output) {
         List<String> receipts = receipts();
+        Map<AdminClient, String> cellsByNode = new LinkedHashMap<>();
+        given.forEach(node -> cellsByNode.put(node, node.status().value().cell()));
+        for (CellNodes.Part part : cells.parts()) {
+            if (!cellsByNode.containsValue(part.cell())) {
+                cellsByNode.putIfAbsent(part.node(), part.cell());
+            }
+        }
         List<Found> all = new ArrayList<>();
         Set<String> unasked = new TreeSet<>();
-        nodes.get(0).members().stream()
+        cells.parts().stream()
+                .flatMap(part -> part.node().members().stream())
                 .filter(member -> !member.retired())
                 .forEach(member -> unasked.add(member.replica()));
-        for (AdminClient node : nodes) {
+        for (AdminClient node : cellsByNode.keySet()) {
+            String cell = cellsByNode.get(node);
             unasked.remove(node.self());
             // One scrub serves all receipts, so only the first piece asks for it.
             List<Answer<ErasureAudit>> parts = EraseCommand.inPieces(
@@ -71,7 +84,7 @@ final class ReceiptAudit {
                     .flatMap(part -> part.value().erasures().stream())
                     .toList();
             Answer<ErasureAudit> last = parts.get(parts.size() - 1);
-            all.add(new Found(last.label(), erasures, last.value()));
+            all.add(new Found(last.label() + (cell.isEmpty() ? "" : " in cell " + cell), erasures, last.value()));
         }
         boolean gone = all.stream().allMatch(Found::isClean);
         if (output.isJson()) {

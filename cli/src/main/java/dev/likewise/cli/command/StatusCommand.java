@@ -205,7 +205,8 @@ public final class StatusCommand extends ClientCommand {
             output.json(seen.json());
         } else {
             seen.health().ifPresent(health -> print(health.value(), Set.of(), output));
-            output.line(Text.printable(status.replica() + " of cluster " + status.cluster() + ", " + status.version()));
+            output.line(Text.printable(status.replica() + (status.cell().isEmpty() ? "" : " in cell " + status.cell())
+                    + " of cluster " + status.cluster() + ", " + status.version()));
             output.verdict(
                     status.ready(), status.ready() ? "ready" : "not ready: " + String.join("; ", status.reasons()));
             output.table(screen(seen));

@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -97,10 +98,10 @@ final class Transfer {
      * @param dumpedMicros see {@link AdminClient#importLines}
      * @param tooOld what is thrown if the node finds the dump too old
      */
-    Tally write(AdminClient node, OptionalLong dumpedMicros, Supplier<Failure> tooOld) {
+    Tally write(CellNodes node, OptionalLong dumpedMicros, Supplier<Failure> tooOld) {
         Tally tally = new Tally();
         new Pass("lines sent", batch -> {
-                    tally.add(ask(node, DumpLine.encode(batch.lines()), false, dumpedMicros), batch.numbers());
+                    tally.add(ask(node, batch.lines(), false, dumpedMicros), batch.numbers());
                     if (tally.count(Outcome.TOO_OLD) > 0) {
                         throw tooOld.get();
                     }
@@ -114,17 +115,16 @@ final class Transfer {
      *
      * @param wait whether a batch is repeated until all nodes say the same. After one wait in vain, no batch waits.
      */
-    Comparison compare(List<AdminClient> nodes, OptionalLong dumpedMicros, boolean wait) {
+    Comparison compare(List<CellNodes> nodes, OptionalLong dumpedMicros, boolean wait) {
         List<Tally> tallies = nodes.stream().map(node -> new Tally()).toList();
         waits = wait;
         differing = 0;
         new Pass("lines compared", batch -> {
-                    byte[] body = DumpLine.encode(batch.lines());
                     List<List<Outcome>> answers = new Polling(time, waits ? patience : Duration.ZERO)
                             .until(
                                     all -> differences(all) == 0,
                                     () -> nodes.stream()
-                                            .map(node -> ask(node, body, true, dumpedMicros))
+                                            .map(node -> ask(node, batch.lines(), true, dumpedMicros))
                                             .toList());
                     differing += differences(answers);
                     waits &= differing == 0;
@@ -150,10 +150,10 @@ final class Transfer {
         return found;
     }
 
-    private List<Outcome> ask(AdminClient node, byte[] body, boolean dryRun, OptionalLong dumpedMicros) {
+    private List<Outcome> ask(CellNodes node, List<DumpLine> lines, boolean dryRun, OptionalLong dumpedMicros) {
         return new Polling(time, patience)
                 .patiently(
-                        () -> node.importLines(body, dryRun, dumpedMicros),
+                        () -> node.importLines(lines, dryRun, dumpedMicros),
                         why -> output.note(why.getMessage() + "; trying again"));
     }
 

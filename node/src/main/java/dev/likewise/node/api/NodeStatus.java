@@ -1,5 +1,6 @@
 package dev.likewise.node.api;
 
+import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import dev.likewise.replication.replica.ShardView.TombstoneGauges;
 import java.time.Instant;
@@ -9,6 +10,7 @@ import java.util.Map;
 /**
  * A node on one screen: the answer of {@code /v1/admin/status}.
  *
+ * @param cell empty if the cluster has no map of cells
  * @param ready whether the node takes reads and writes
  * @param reasons why the node is not ready
  * @param warnings problems that an operator must solve although the node is ready
@@ -24,6 +26,7 @@ import java.util.Map;
  */
 public record NodeStatus(
         String cluster,
+        @Omit(when = "") String cell,
         String region,
         String node,
         String replica,

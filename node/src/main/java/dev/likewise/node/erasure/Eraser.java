@@ -1,5 +1,6 @@
 package dev.likewise.node.erasure;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ShardPlacement;
@@ -8,6 +9,7 @@ import dev.likewise.node.api.DatedTaps.NotWrittenException;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasure.Kind;
 import dev.likewise.node.api.Erasures;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings;
 import dev.likewise.node.disk.DataFiles;
@@ -43,6 +45,9 @@ import org.slf4j.LoggerFactory;
  * again. It ends the order after a pass that began when it had all taps of all nodes up to the time of the order. So a
  * region that is cut off keeps the order open, and its likes are removed when they arrive.
  *
+ * <p>While its cell divides, a node removes only the registers of its own half, and ends no order. The other half has
+ * the order too, and must still find it open when the halves are apart.
+ *
  * <p>All state is in replicated registers, so a restart loses nothing.
  */
 public final class Eraser implements Erasures, AutoCloseable {
@@ -58,6 +63,7 @@ public final class Eraser implements Erasures, AutoCloseable {
     private static final long AHEAD_MAX_MICROS = TimeUnit.HOURS.toMicros(1);
 
     private final Engine engine;
+    private final OwnCell cell;
     private final ShardPlacement placement;
     private final SystemClock clock;
     private final long driftMicros;
@@ -71,9 +77,10 @@ public final class Eraser implements Erasures, AutoCloseable {
     /** When the next pass is due, in ticks. */
     private volatile long passAt;
 
-    public Eraser(NodeConfig config, Engine engine, DataFiles files, SystemClock clock) {
+    public Eraser(NodeConfig config, Engine engine, OwnCell cell, DataFiles files, SystemClock clock) {
         Settings settings = config.settings();
         this.engine = engine;
+        this.cell = cell;
         this.placement = config.placement();
         this.clock = clock;
         this.driftMicros = config.replica().maxClockDriftMicros();
@@ -186,15 +193,18 @@ public final class Eraser implements Erasures, AutoCloseable {
 
     private void passIfDue() {
         long began = clock.ticks();
-        boolean pauses = began < passAt && !engine.freshness().behind().isEmpty();
+        boolean pauses = began < passAt && (!engine.freshness().behind().isEmpty() || cell.isDividing());
         if (pauses || engine.refusal().isPresent()) {
             return;
         }
         long due = passAt;
         try {
-            HybridTimestamp heard = engine.freshness().asOfTimestamp();
+            CellMap map = cell.map();
+            HybridTimestamp heard = cell.isDividing()
+                    ? HybridTimestamp.ZERO
+                    : engine.freshness().asOfTimestamp();
             for (Kind kind : Kind.values()) {
-                pass(kind, heard);
+                pass(kind, heard, map);
             }
         } catch (NotWrittenException | StoreException | IllegalStateException e) {
             LOG.debug("The orders to forget stay open: {}", e.getMessage());
@@ -210,8 +220,11 @@ public final class Eraser implements Erasures, AutoCloseable {
         }
     }
 
-    /** @param heard this node had all taps of all nodes up to this time before the pass began */
-    private void pass(Kind kind, HybridTimestamp heard) throws InterruptedException {
+    /**
+     * @param heard this node had all taps of all nodes up to this time before the pass began
+     * @param map the map of the cells before the pass began
+     */
+    private void pass(Kind kind, HybridTimestamp heard, CellMap map) throws InterruptedException {
         if (engine.reads().columns(kind.orders()).counting().isEmpty()) {
             return;
         }
@@ -224,7 +237,10 @@ public final class Eraser implements Erasures, AutoCloseable {
                     .collect(Collectors.partitioningBy(order -> isHeard(order, heard)));
             remove(kind, ownByHeard.get(false), false);
             remove(kind, ownByHeard.get(true), true);
-            end(kind, ownByHeard.get(true));
+            // With another map, a division may have begun, and the pass has left out the other half.
+            if (cell.map().equals(map)) {
+                end(kind, ownByHeard.get(true));
+            }
             orders = engine.reads()
                     .members(kind.orders(), orders.get(orders.size() - 1).member(), PAGE);
         }
@@ -245,7 +261,7 @@ public final class Eraser implements Erasures, AutoCloseable {
     }
 
     private Removal removal() {
-        return new Removal(engine, placement, this::now);
+        return new Removal(engine, cell, placement, this::now);
     }
 
     /** Writes the receipts first. After a crash between the two writes, the next pass writes both again. */

@@ -13,6 +13,8 @@ import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.Reads;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.MemberRow;
@@ -39,6 +41,7 @@ final class Removal {
     private static final int PAGE = 1_000;
 
     private final Engine engine;
+    private final OwnCell cell;
     private final ShardPlacement placement;
     private final Supplier<HybridTimestamp> now;
 
@@ -47,8 +50,9 @@ final class Removal {
     private final Map<RegisterKey, Change> changes = new LinkedHashMap<>();
 
     /** @param now the time for the stamps */
-    Removal(Engine engine, ShardPlacement placement, Supplier<HybridTimestamp> now) {
+    Removal(Engine engine, OwnCell cell, ShardPlacement placement, Supplier<HybridTimestamp> now) {
         this.engine = engine;
+        this.cell = cell;
         this.placement = placement;
         this.now = now;
     }
@@ -203,7 +207,7 @@ final class Removal {
     /** The likes that count of a user or a post. */
     long likes(Erasure erasure) throws InterruptedException {
         if (erasure.kind() == Erasure.Kind.POST) {
-            return engine.reads().columns(Subject.post(erasure.id())).count();
+            return ownReads().columns(Subject.post(erasure.id())).count();
         }
         long[] likes = {0};
         forRowsOf(erasure.id(), Relation.LIKE, key -> likes[0]++);
@@ -214,7 +218,7 @@ final class Removal {
     long comments(Erasure erasure) throws InterruptedException {
         String id = erasure.id();
         if (erasure.kind() == Erasure.Kind.POST) {
-            PnVector columns = engine.reads().storedColumns(Subject.comments(id));
+            PnVector columns = ownReads().storedColumns(Subject.comments(id));
             return Math.max(0, columns.raw() - columns.raw(Status.DELETED.kind()));
         }
         long[] comments = {0};
@@ -233,6 +237,11 @@ final class Removal {
         forRowsOf(id, Relation.COMMENT, keys::add);
         forRowsOf(id, Relation.REPLY, keys::add);
         return keys;
+    }
+
+    private Reads ownReads() {
+        return cell.reads(cell.range())
+                .orElseThrow(() -> new IllegalStateException("the cell's range changes just now"));
     }
 
     private Register register(RegisterKey key) {
@@ -292,7 +301,9 @@ final class Removal {
         do {
             List<MemberRow> rows = engine.store().memberRows(member, relation, after, PAGE);
             for (MemberRow row : rows) {
-                visitor.take(row.key());
+                if (cell.range().has(row.key())) {
+                    visitor.take(row.key());
+                }
             }
             after = rows.size() < PAGE ? Optional.empty() : Optional.of(rows.get(PAGE - 1));
         } while (after.isPresent());
@@ -305,7 +316,9 @@ final class Removal {
             do {
                 List<PresentMember> members = shard.presentMembers(subject, after, PAGE);
                 for (PresentMember member : members) {
-                    visitor.take(member);
+                    if (cell.range().has(new RegisterKey(subject, member.member()))) {
+                        visitor.take(member);
+                    }
                 }
                 after = members.size() < PAGE ? "" : members.get(PAGE - 1).member();
             } while (!after.isEmpty());

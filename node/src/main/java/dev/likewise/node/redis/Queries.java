@@ -1,6 +1,8 @@
 package dev.likewise.node.redis;
 
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.server.Caller;
@@ -29,11 +31,13 @@ final class Queries {
     private record Position(Subject post, String after) {}
 
     private final LikersVisibility visibility;
+    private final Taps taps;
 
     /** Clients read a cursor as a number, which cannot hold a user's id. The oldest cursor comes first. */
     private final Map<Long, Position> cursors = new LinkedHashMap<>();
 
-    Queries(LikersVisibility visibility) {
+    Queries(LikersVisibility visibility, Taps taps) {
+        this.taps = taps;
         this.visibility = visibility;
     }
 
@@ -58,10 +62,12 @@ final class Queries {
         }
     }
 
-    private static List<Integer> liked(Command command, LikeReader reader) {
-        return command.likes().stream()
-                .map(key -> reader.register(key).present() ? 1 : 0)
-                .toList();
+    private List<Integer> liked(Command command, LikeReader reader) {
+        List<RegisterKey> keys = command.likes();
+        if (!keys.stream().allMatch(taps.range()::has)) {
+            throw RedisError.misdirected();
+        }
+        return keys.stream().map(key -> reader.register(key).present() ? 1 : 0).toList();
     }
 
     private static Optional<Long> count(Subject post, LikeReader reader) {

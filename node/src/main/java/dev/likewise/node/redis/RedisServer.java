@@ -50,7 +50,7 @@ public final class RedisServer implements AutoCloseable {
         this.taps = taps;
         http = beside.publicPort();
         services = beside.live().services();
-        queries = new Queries(services.likersVisibility());
+        queries = new Queries(services.likersVisibility(), taps);
         publisher = new Publisher(services.reader(), beside.live().settings());
         ChannelFuture bound = http.listen(address, this::accept);
         listening = bound.channel();

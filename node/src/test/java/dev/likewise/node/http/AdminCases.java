@@ -23,7 +23,7 @@ final class AdminCases {
     private AdminCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(looks(), retirements(), backups(), moves(), erasures(), audits(), faults())
+        return Stream.of(looks(), cells(), retirements(), backups(), moves(), erasures(), audits(), faults())
                 .flatMap(List::stream);
     }
 
@@ -59,6 +59,22 @@ final class AdminCases {
                 look("/v1/admin/members"),
                 look("/v1/admin/state"),
                 look("/v1/admin/config"));
+    }
+
+    private static List<ApiCase> cells() {
+        ApiCase urls = ApiCase.of("new URLs", "PUT", "/v1/admin/cells/{cell}/urls", "/v1/admin/cells/main/urls")
+                .sendingJson("{\"urls\":[\"http://main-eu:7080\"]}")
+                .after(Givens::twoCells);
+        return List.of(
+                look("/v1/admin/cells").after(Givens::twoCells),
+                look("/v1/admin/status").named("a look at a cell").after(Givens::twoCells),
+                urls,
+                urls.named("a URL with a path")
+                        .sendingJson("{\"urls\":[\"http://a/b\"]}")
+                        .refusedFor("urls"),
+                urls.named("URLs of another cell")
+                        .to("/v1/admin/cells/other/urls")
+                        .refused(409, "conflict"));
     }
 
     private static List<ApiCase> retirements() {

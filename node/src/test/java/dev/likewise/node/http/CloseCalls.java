@@ -28,6 +28,8 @@ final class CloseCalls {
             "x",
             "query cursor",
             "x",
+            "query not_before",
+            "x",
             "query after",
             "x",
             "header Idempotency-Key",
@@ -42,6 +44,8 @@ final class CloseCalls {
             "header Sec-Fetch-Site",
             "header If-None-Match",
             "header Last-Event-ID",
+            "query cell",
+            "path cell",
             "path peer",
             "path audit");
 

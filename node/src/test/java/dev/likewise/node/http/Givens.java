@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Member;
@@ -19,6 +20,7 @@ import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.likes.SessionToken;
 import dev.likewise.replication.store.StoreException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -112,6 +114,11 @@ final class Givens {
             events.correction(
                     0, new RegisterKey(new Subject(relation, "p1"), "u1"), -1, new Stamp(LATER, FakeNode.SELF));
         }
+    }
+
+    static void twoCells(RunningNode running) {
+        List<String> urls = List.of("http://127.0.0.1:1");
+        running.cell.learn(CellMap.even(Map.of("main", urls, "other", urls)));
     }
 
     static void sibling(RunningNode running) {

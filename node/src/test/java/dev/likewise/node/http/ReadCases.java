@@ -171,12 +171,12 @@ final class ReadCases {
     }
 
     private static List<ApiCase> changes() {
-        ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3");
+        ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3&cell=main");
         ApiCase export = ApiCase.of(
                 "an export",
                 "GET",
                 "/v1/export",
-                "/v1/export?of=likes&limit=3&not_before="
+                "/v1/export?of=likes&limit=3&cell=main&not_before="
                         + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
                         + exportCursor(0, 0, ""));
         return List.of(
@@ -191,7 +191,14 @@ final class ReadCases {
                 changes.named("changes after a cursor of one node")
                         .to("/v1/changes?after=" + EVENTS_CURSOR)
                         .refusedFor("after"),
+                changes.named("changes of half the users")
+                        .to("/v1/changes")
+                        .after(Givens::twoCells)
+                        .refused(421, "misdirected"),
                 export.after(Givens::likedByThree),
+                export.named("an export of another cell")
+                        .to("/v1/export?cell=other")
+                        .refused(421, "misdirected"),
                 export.named("an export at a node that is behind")
                         .to("/v1/export?not_before=" + aheadCursor())
                         .refused(503, "not-readable"),

@@ -35,8 +35,10 @@ public final class AdminApi {
 
         ChangeRoutes changes =
                 new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
-        MovingRoutes moving = new MovingRoutes(backend.taps(), backend.reads(), backend.view(), backend.clock(), pool);
+        MovingRoutes moving = new MovingRoutes(
+                backend.taps(), backend.cell(), backend.reads(), backend.view(), backend.clock(), pool);
         ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
+        CellRoutes cells = new CellRoutes(backend.cell(), pool);
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", node::readiness),
@@ -49,6 +51,8 @@ public final class AdminApi {
                 RouteSpec.get("/v1/admin/status", node::status),
                 RouteSpec.get("/v1/admin/peers", node::peers),
                 RouteSpec.get("/v1/admin/members", node::members),
+                RouteSpec.get("/v1/admin/cells", cells::show),
+                RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", cells::changeUrls),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", moving::importLines),

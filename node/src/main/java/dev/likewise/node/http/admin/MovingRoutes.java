@@ -6,11 +6,14 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -33,7 +36,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Imports and exports (ADR 0027). The node keeps no state between two requests, so a client may repeat each one. */
-record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool pool) {
+record MovingRoutes(Taps taps, OwnCell cell, Reads reads, NodeView view, Clock clock, ReadPool pool) {
     private static final String DRY_RUN = "dry_run";
     private static final String DUMPED = "dumped_us";
     private static final String CURSOR = "cursor";
@@ -61,7 +64,9 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
         }
         byte[] body = request.body();
         pool.runBulk(responder, () -> {
-            Importer importer = new Importer(decode(body), dumpedMicros, reads, view, clock.millis());
+            List<DumpLine> lines = decode(body);
+            requireOwn(lines);
+            Importer importer = new Importer(lines, dumpedMicros, reads, view, clock.millis());
             if (!dryRun) {
                 write(importer);
             }
@@ -69,6 +74,19 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
                     importer.outcomes().stream().map(Outcome::label).toList();
             responder.respond(AdminApi.json(HttpResponseStatus.OK, Map.of("outcomes", labels)));
         });
+    }
+
+    /** Also for a dry run, which would call the lines of another cell missing. */
+    private void requireOwn(List<DumpLine> lines) {
+        UserRange range = cell.range();
+        for (int i = 0; !range.isAll() && i < lines.size(); i++) {
+            if (!range.has(lines.get(i).tap().key())) {
+                throw TapService.misdirected(
+                        cell,
+                        "line " + (i + 1) + " belongs to another cell than " + cell.name()
+                                + " (expected: each line at its cell; 'likewise import' sends them so)");
+            }
+        }
     }
 
     private static boolean isDryRun(String text) {
@@ -138,6 +156,7 @@ record MovingRoutes(Taps taps, Reads reads, NodeView view, Clock clock, ReadPool
                 for (KeyedRegister row : rows) {
                     Register register = row.stored().register();
                     DumpLine.of(new DumpLine.Held(row.key(), register), this::placeOf)
+                            .filter(line -> cell.range().has(row.key()))
                             .ifPresent(lines::add);
                     bodyBytes += register.body().size();
                 }

@@ -83,6 +83,9 @@ final class StatusRoutes {
                 HttpResponseStatus.OK,
                 new NodeStatus(
                         view.cluster(),
+                        backend.cell().map().version() == 0
+                                ? ""
+                                : backend.cell().name(),
                         view.self().region(),
                         view.self().node(),
                         view.self().toString(),

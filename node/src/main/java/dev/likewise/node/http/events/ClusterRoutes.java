@@ -8,9 +8,11 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.EventLog;
+import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
@@ -49,6 +51,7 @@ import java.util.stream.Stream;
 public final class ClusterRoutes {
     private static final String AFTER = EventCursors.AFTER;
     private static final String NOT_BEFORE = "not_before";
+    private static final String CELL = "cell";
     private static final String CHANGES = "changes";
     private static final String BEHIND = "Likewise-Behind-Cursor";
     private static final String REPLICAS = "Likewise-Replicas";
@@ -69,7 +72,7 @@ public final class ClusterRoutes {
         }
 
         boolean has(Subject subject) {
-            return this == EVERYTHING || subject.isLikesOfPost();
+            return (this == EVERYTHING && subject.relation() != Relation.CELLS) || subject.isLikesOfPost();
         }
     }
 
@@ -109,6 +112,7 @@ public final class ClusterRoutes {
                                 AFTER, "the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
         };
         services.credentials().requireScope(request, of.scope);
+        requireCell(request);
         services.respondFromDisk(
                 responder, () -> read(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
     }
@@ -132,7 +136,7 @@ public final class ClusterRoutes {
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>(page.writes().size());
         for (ClusterReader.Write write : page.writes()) {
-            if (of.has(write.key().subject())) {
+            if (isShown(of, write.key())) {
                 Place place = write.place();
                 String id = place.id(write.register().stamp().replica());
                 changes.add(change(id, place.shard(), write.key(), write.register(), authors));
@@ -140,6 +144,27 @@ public final class ClusterRoutes {
         }
         Response lines = lines(Change.encode(changes), cursor(page.next()), page.more());
         return after.isAheadOf(reader.end()) ? lines.with(BEHIND, "true") : lines;
+    }
+
+    /** A cell that has divided drops the other half's likes. To a consumer that would look like unlikes. */
+    private boolean isShown(Of of, RegisterKey key) {
+        return of.has(key.subject()) && services.taps().cell().range().has(key);
+    }
+
+    /**
+     * A consumer that began before its cluster divided would take the other half for removed. So a consumer must ask a
+     * gateway, or say that it wants this cell's part.
+     */
+    private void requireCell(Request request) {
+        OwnCell cell = services.taps().cell();
+        String named = request.query().text(CELL);
+        boolean fits = named == null ? request.isForwarded() || cell.range().isAll() : named.equals(cell.name());
+        if (!fits) {
+            throw TapService.misdirected(
+                    cell,
+                    "this node has only the users of cell " + cell.name()
+                            + " (expected: a request to a gateway, or cell=" + cell.name() + " for this part)");
+        }
     }
 
     private void export(Request request, Responder responder) {
@@ -158,6 +183,7 @@ public final class ClusterRoutes {
                 .map(text ->
                         position(text).orElseThrow(() -> unknown(NOT_BEFORE, "a cursor for /v1/changes, or none")));
         services.credentials().requireScope(request, of.scope);
+        requireCell(request);
         services.pool()
                 .runBulk(
                         responder,
@@ -209,7 +235,7 @@ public final class ClusterRoutes {
         for (int read = 0; read < enough && at.shard() < shards; ) {
             List<KeyedRegister> rows = reader.registers(at.shard(), at.after(), limit - read);
             for (KeyedRegister row : rows) {
-                if (of.has(row.key().subject())) {
+                if (isShown(of, row.key())) {
                     changes.add(change("", at.shard(), row.key(), row.stored().register(), authors));
                 }
             }
@@ -264,9 +290,9 @@ public final class ClusterRoutes {
 
     private static Of of(Request request, String... cursors) {
         // A misspelt parameter would begin at the start, or give other lines.
-        Set<String> known = new HashSet<>(List.of("of", "limit", "user"));
+        Set<String> known = new HashSet<>(List.of("of", "limit", CELL, "user"));
         known.addAll(List.of(cursors));
-        request.query().requireOnly(known, "expected: of, " + String.join(", ", cursors) + ", limit");
+        request.query().requireOnly(known, "expected: of, " + String.join(", ", cursors) + ", limit, cell");
         String word = request.query().text("of");
         for (Of of : Of.values()) {
             if (word == null || word.equals(of.name().toLowerCase(Locale.ROOT))) {

@@ -129,6 +129,7 @@ final class InspectRoutes {
     /** {@code GET /v1/posts/{post}/edges/{user}}: the register of one like, as this node holds it. */
     void register(Request request, Responder responder) {
         RegisterKey key = RegisterKey.like(request.pathId("post"), request.pathId("user"));
+        services.taps().requireOwn(key);
         services.credentials().requireScope(request, SCOPE);
         services.respondFromDisk(
                 responder, () -> Response.of(HttpResponseStatus.OK, Answers.NO_STORE, registerJson(key)));

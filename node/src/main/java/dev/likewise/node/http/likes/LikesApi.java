@@ -56,7 +56,7 @@ public final class LikesApi {
         CountRoutes counts = new CountRoutes(services, marks, previews, viewers);
         ListRoutes lists = new ListRoutes(services);
         InspectRoutes inspect = new InspectRoutes(services);
-        UnaryOperator<Route> atHome = read -> Forwarding.atHome(services.siblings(), read);
+        UnaryOperator<Route> atHome = read -> ofOwnUser(services, Forwarding.atHome(services.siblings(), read));
         return List.of(
                 TapRoute.spec(HttpMethod.POST, "/v1/posts/{post}/likes", services),
                 TapRoute.spec(HttpMethod.DELETE, "/v1/posts/{post}/likes", services),
@@ -80,10 +80,10 @@ public final class LikesApi {
                 onceJoined(
                         view,
                         RouteSpec.change(HttpMethod.DELETE, "/v1/posts/{post}/reactions/{reaction}", marks::react)),
-                onceJoined(view, RouteSpec.get("/v1/me/shares", lists.myMarks(Relation.SHARE))),
+                onceJoined(view, RouteSpec.get("/v1/me/shares", ofOwnUser(services, lists.myMarks(Relation.SHARE)))),
                 onceJoined(view, RouteSpec.change(HttpMethod.PUT, "/v1/me/shares/{post}", marks::share)),
                 onceJoined(view, RouteSpec.change(HttpMethod.DELETE, "/v1/me/shares/{post}", marks::share)),
-                onceJoined(view, RouteSpec.get("/v1/me/saves", lists.myMarks(Relation.SAVE))),
+                onceJoined(view, RouteSpec.get("/v1/me/saves", ofOwnUser(services, lists.myMarks(Relation.SAVE)))),
                 onceJoined(view, RouteSpec.change(HttpMethod.PUT, "/v1/me/saves/{post}", marks::save)),
                 onceJoined(view, RouteSpec.change(HttpMethod.DELETE, "/v1/me/saves/{post}", marks::save)),
                 RouteSpec.get("/v1/posts/{post}/vector", inspect::vector),
@@ -93,12 +93,26 @@ public final class LikesApi {
                 onceJoined(
                         view,
                         RouteSpec.changeWithBody(HttpMethod.POST, WarmRoute.PATH, new WarmRoute(services, counts))),
-                onceJoined(view, RouteSpec.get("/v1/me/settings", settings::ofViewer)),
+                onceJoined(view, RouteSpec.get("/v1/me/settings", ofOwnUser(services, settings::ofViewer))),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::changeViewer),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, rates, cors)),
                 onceJoined(view, RouteSpec.changeWithBody(HttpMethod.POST, "/v1/me/adopt", new AdoptRoute(services))),
                 RouteSpec.get("/v1/regions", inspect::regions),
                 RouteSpec.get("/v1/ping", Media.NONE, LikesApi::ping));
+    }
+
+    /**
+     * Makes a read answer 421 to a user of another cell, who would see none of their likes here. Whoever forwards a
+     * request has chosen the cell already.
+     */
+    private static Route ofOwnUser(Services services, Route read) {
+        return (request, responder) -> {
+            String user = request.caller().user();
+            if (user != null && !request.isForwarded()) {
+                services.taps().requireOwn(user);
+            }
+            read.handle(request, responder);
+        };
     }
 
     private static void ping(Request request, Responder responder) {

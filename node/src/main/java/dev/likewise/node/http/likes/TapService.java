@@ -635,11 +635,19 @@ public final class TapService {
     }
 
     ProblemException misdirected() {
-        return new ProblemException(
-                        ProblemType.MISDIRECTED,
-                        "this belongs to another cell than " + cell.name() + " (expected: a request to a gateway)")
-                .saying("map_version", (int)
-                        Math.min(Integer.MAX_VALUE, cell.map().version()));
+        return misdirected(
+                cell, "this belongs to another cell than " + cell.name() + " (expected: a request to a gateway)");
+    }
+
+    /** A 421, with the version of the cell's map. */
+    public static ProblemException misdirected(OwnCell cell, String detail) {
+        return new ProblemException(ProblemType.MISDIRECTED, detail).saying("map_version", (int)
+                Math.min(Integer.MAX_VALUE, cell.map().version()));
+    }
+
+    /** The cell whose taps this service takes. */
+    public OwnCell cell() {
+        return cell;
     }
 
     static ProblemException clockRefused() {

@@ -1,0 +1,109 @@
+package dev.likewise.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.CellMap;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The operators' commands against two real cells. Each command gets the address of only one of them. */
+class CellsCommandTest {
+    @TempDir
+    Path dir;
+
+    private TestCluster first;
+    private TestCluster second;
+    private Node a;
+    private Node b;
+
+    @BeforeEach
+    void start() {
+        first = new TestCluster(dir.resolve("a"));
+        second = new TestCluster(dir.resolve("b"));
+        a = first.start(first.config("eu").with("found", "true").with("cell", "a"));
+        b = second.start(second.config("eu").with("found", "true").with("cell", "b"));
+        CellMap map = CellMap.even(Map.of("a", List.of(admin(a)), "b", List.of("http://127.0.0.1:1", admin(b))));
+        a.cell().learn(map);
+        b.cell().learn(map);
+    }
+
+    @AfterEach
+    void stop() {
+        first.close();
+        second.close();
+    }
+
+    private static String admin(Node node) {
+        return "http://127.0.0.1:" + node.adminAddress().getPort();
+    }
+
+    private static CommandRun succeeds(String... arguments) {
+        CommandRun run = CommandRun.withNodes(arguments);
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        return run;
+    }
+
+    private String likes() throws IOException {
+        List<String> lines = IntStream.rangeClosed(0, 40)
+                .mapToObj(n -> n == 0 ? "post,user,date" : "p,u" + n + ",2020-01-01T00:00:00Z")
+                .toList();
+        return Files.write(dir.resolve("likes.csv"), lines).toString();
+    }
+
+    @Test
+    void importExportAndForgetReachBothCells() throws IOException {
+        assertThat(succeeds("import", likes(), "--admin", admin(b)).out()).contains("added 40 lines");
+        assertThat(TestCluster.count(a, "p")).isBetween(1L, 39L).isEqualTo(40 - TestCluster.count(b, "p"));
+        assertThat(succeeds("export", "--admin", admin(a)).lines()).hasSize(41).doesNotHaveDuplicates();
+
+        CommandRun forget = succeeds("forget", "--post", "p", "--yes", "--timeout", "10h", "--admin", admin(a));
+
+        assertThat(forget.lines()).contains("removed 40 likes of 1 post");
+        assertThat(TestCluster.count(a, "p") + TestCluster.count(b, "p")).isZero();
+        String receipt = forget.lines().get(0).replace("receipt ", "");
+        assertThat(CommandRun.of("audit", "--receipt", receipt, "--admin", admin(a))
+                        .out())
+                .contains("eu/eu-1 in cell a: 0 of 1", "eu/eu-1 in cell b: 0 of 1")
+                .doesNotContain("not asked");
+    }
+
+    @Test
+    void aCommandThatMissesACellDoesNothing() throws IOException {
+        succeeds("import", likes(), "--admin", admin(a));
+        second.stop("eu");
+
+        CommandRun forget = CommandRun.of("forget", "--post", "p", "--yes", "--admin", admin(a));
+
+        assertThat(forget.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(forget.err()).contains("no node of cell b answers");
+        assertThat(forget.out()).doesNotContain("receipt");
+        assertThat(TestCluster.count(a, "p")).isPositive();
+    }
+
+    @Test
+    void onlyItsOwnNodesChangeTheUrlsOfACell() {
+        assertThat(CommandRun.of("cells", "urls", "b", "http://b:7080", "--admin", admin(a))
+                        .err())
+                .contains("this node is in cell a");
+
+        succeeds("cells", "urls", "b", "http://b:7080", "--admin", admin(b));
+
+        assertThat(succeeds("cells", "--admin", admin(b)).lines())
+                .contains(
+                        "b     50.0 %  80000000-ffffffff  http://b:7080",
+                        "map version 3; this node is in cell b and has 80000000-ffffffff");
+        assertThat(CommandRun.of("status", "--admin", admin(b)).out()).contains(" in cell b of cluster test");
+    }
+}

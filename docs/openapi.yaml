@@ -2388,6 +2388,49 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/gateway:
+    get:
+      operationId: gatewayLink
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: A gateway's WebSocket. Its binary messages are those of cell.proto, and are not for other clients.
+      responses:
+        "101":
+          description: a WebSocket
+          headers:
+            Upgrade:
+              required: true
+              schema:
+                type: string
+                const: websocket
+            Sec-WebSocket-Accept:
+              description: RFC 6455, section 4.2.2
+              required: true
+              schema:
+                type: string
+        "403":
+          $ref: "#/components/responses/Problem"
+        "426":
+          description: the request asked for no WebSocket, or for another version
+          headers:
+            Upgrade:
+              description: over HTTP/1.1
+              schema:
+                type: string
+                const: websocket
+            Sec-WebSocket-Version:
+              required: true
+              schema:
+                type: string
+                const: "13"
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/config:
     get:
       operationId: config

@@ -193,6 +193,7 @@
               <includes>
                 <include>dev/likewise/node/browser/**</include>
                 <include>dev/likewise/node/TestCluster*</include>
+                <include>dev/likewise/node/TestCells*</include>
               </includes>
               <excludes>
                 <exclude>**/*Test.class</exclude>

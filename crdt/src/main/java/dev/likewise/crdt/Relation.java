@@ -100,6 +100,14 @@ public final class Relation {
         return relation == COMMENT || relation == REPLY;
     }
 
+    /** Whether the subjects of a relation have one register, whose member is {@link #FLAG}. */
+    public static boolean isFlag(int relation) {
+        return relation == HIDES_COUNT
+                || relation == HIDES_COUNTS
+                || relation == COMMENT_SETTINGS
+                || relation == HIDDEN_WORDS;
+    }
+
     /** Whether a relation is {@link #REACTION} plus a kind. */
     public static boolean isReaction(int relation) {
         return relation >= REACTION && relation < REACTION + Register.KINDS;

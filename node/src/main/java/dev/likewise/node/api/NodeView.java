@@ -4,6 +4,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.json.JsonText.Omit;
 import dev.likewise.replication.region.Region;
@@ -13,9 +14,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** The state of a node, for the admin port and for readers. Safe for all threads; only {@link #digests} blocks. */
+/** The state of a node, for the admin port and for readers. Safe for all threads; only {@link #digests} blocks on a node. */
 public interface NodeView {
     String cluster();
 
@@ -54,6 +59,26 @@ public interface NodeView {
 
     /** The durable views of all shards, by number. */
     List<ShardView> shards();
+
+    /**
+     * How far the log of each replica is applied in the shards of a post: one number for each shard, with commas. At a
+     * gateway it blocks.
+     */
+    default SortedMap<String, String> applied(Subject post) {
+        List<ShardView> all = shards();
+        List<VersionVector> applied = IntStream.of(placement().shardsOf(post))
+                .mapToObj(shard -> all.get(shard).applied())
+                .toList();
+        SortedMap<String, String> texts = new TreeMap<>();
+        applied.stream()
+                .flatMap(vector -> vector.asMap().keySet().stream())
+                .forEach(origin -> texts.put(
+                        origin.toString(),
+                        applied.stream()
+                                .map(vector -> Long.toString(vector.seq(origin)))
+                                .collect(Collectors.joining(","))));
+        return texts;
+    }
 
     /** Digests of all shards, by number. Reads the whole store and may take seconds. */
     List<ShardDigest> digests();

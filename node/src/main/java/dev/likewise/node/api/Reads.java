@@ -29,6 +29,30 @@ public interface Reads {
     /** The same from the store only. For subjects that are read once, and must not push others out of memory. */
     PnVector storedColumns(Subject subject);
 
+    /**
+     * Says that the subjects of these posts in these relations are read next. A gateway then asks for all of them at once.
+     * Never blocks.
+     */
+    default void expect(List<String> posts, int... relations) {}
+
+    /**
+     * Says that somebody begins or ends to watch a topic. Each beginning needs its own end. A gateway hears only of the
+     * changes that it follows; a node hears of all. Never blocks.
+     *
+     * @param id the post or the user; empty for {@link Watched#ALL_POSTS}
+     */
+    default void follow(Watched topic, String id, boolean begins) {}
+
+    /** What can be followed. */
+    enum Watched {
+        /** All counts and flags of one post. */
+        POST,
+        /** The likes of one user, and whether that user hides all counts. */
+        USER,
+        /** The likes of all posts. */
+        ALL_POSTS
+    }
+
     /** Sets who is told when counts change, by taps or by other replicas. */
     void watch(CountWatch watch);
 

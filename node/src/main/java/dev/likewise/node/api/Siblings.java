@@ -11,6 +11,13 @@ public interface Siblings {
     /** Whether this node takes a user's requests itself. */
     boolean isHomeOf(String user);
 
+    /**
+     * Whether this is a gateway. Its users' homes are nodes of their cells, and know only their cell's part of a count.
+     */
+    default boolean areCells() {
+        return false;
+    }
+
     /** Brings a request to its user's home. The errand is called on the links' thread, and must not block it. */
     void forward(Region.Errand errand);
 

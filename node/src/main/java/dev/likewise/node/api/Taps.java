@@ -66,14 +66,19 @@ public interface Taps {
      */
     abstract class PendingTap extends Input.Tap {
         private final TapRequest request;
+        private final boolean isData;
         private boolean foreignAllowed;
 
         protected PendingTap(TapRequest request) {
-            this(request, request.change());
+            this(request, request.change(), true);
         }
 
         /** @param change makes the register, if there is one */
         protected PendingTap(TapRequest request, Optional<Change> change) {
+            this(request, change, change.isEmpty());
+        }
+
+        private PendingTap(TapRequest request, Optional<Change> change, boolean isData) {
             super(
                     request.key(),
                     request.like(),
@@ -83,18 +88,26 @@ public interface Taps {
                     request.age().micros(),
                     change);
             this.request = request;
+            this.isData = isData;
         }
 
         /** A tap that an earlier replica of this node took and then lost. */
         protected PendingTap(LostTaps.Tap lost) {
             super(lost);
             this.request = TapRequest.plain(lost.key(), lost.present(), TapRequest.Age.now());
+            this.isData = false;
         }
 
         /** A tap that another system took. */
         protected PendingTap(Input.Dated imported) {
             super(imported);
             this.request = TapRequest.plain(imported.key(), imported.weight() > 0, TapRequest.Age.now());
+            this.isData = imported.weight() <= 1 && imported.body().size() == 0;
+        }
+
+        /** Whether the request and the date say all of this tap. A gateway can send only such a tap to a cell. */
+        public final boolean isData() {
+            return isData;
         }
 
         public final TapRequest request() {

@@ -38,7 +38,7 @@ public final class NodeConfig {
     private final SortedMap<String, String> effective = new TreeMap<>();
     private final Settings settings;
 
-    private NodeConfig(Map<String, Given> given, List<String> warnings) {
+    NodeConfig(Map<String, Given> given, List<String> warnings) {
         this.given = given;
         this.warnings = List.copyOf(warnings);
         Map<String, List<?>> values = new TreeMap<>();
@@ -77,7 +77,7 @@ public final class NodeConfig {
      *     that names the setting, the value and what was expected
      */
     public static NodeConfig parse(Map<String, List<String>> flags, Map<String, String> environment) {
-        SettingSources sources = new SettingSources(flags, environment);
+        SettingSources sources = new SettingSources(ITEMS, flags, environment);
         return new NodeConfig(sources.given, sources.warnings);
     }
 
@@ -98,7 +98,7 @@ public final class NodeConfig {
      */
     public NodeConfig with(String name, String... changed) {
         if (name.equals(SettingSources.CONFIG)) {
-            SettingSources file = new SettingSources(Map.of(name, List.of(changed)), Map.of());
+            SettingSources file = new SettingSources(ITEMS, Map.of(name, List.of(changed)), Map.of());
             file.given.putAll(given);
             file.warnings.addAll(warnings);
             return new NodeConfig(file.given, file.warnings);
@@ -115,7 +115,7 @@ public final class NodeConfig {
         return new NodeConfig(copy, warnings);
     }
 
-    private static List<?> read(SettingItem item, Given given) {
+    static List<?> read(SettingItem item, Given given) {
         if (given == null) {
             if (item.isRequired()) {
                 throw new IllegalArgumentException(item.name() + ": is missing (expected: " + item.expected()
@@ -154,7 +154,7 @@ public final class NodeConfig {
         return part(part, defaults);
     }
 
-    private static <T extends Record> T part(Class<T> part, Map<String, List<?>> values) {
+    static <T extends Record> T part(Class<T> part, Map<String, List<?>> values) {
         return create(part, SettingItem.of(part).stream().map(item -> item.component(values.get(item.name()))));
     }
 
@@ -345,7 +345,7 @@ public final class NodeConfig {
      * Collects settings from the command line, the environment and a file. The first of these that gives a setting
      * wins, also for settings that can be given several times.
      */
-    private static final class SettingSources {
+    static final class SettingSources {
         private static final String CONFIG = "config";
         private static final String PREFIX = "LIKEWISE_";
 
@@ -377,17 +377,21 @@ public final class NodeConfig {
                 Map.entry("batches-max", "16"),
                 Map.entry("http2-streams-max", "128"));
 
-        private final Map<String, Given> given = new TreeMap<>();
-        private final List<String> warnings = new ArrayList<>();
+        private final Map<String, SettingItem> items;
+        final Map<String, Given> given = new TreeMap<>();
+        final List<String> warnings = new ArrayList<>();
 
         /**
          * Reads all sources.
          *
+         * @param items the settings that the command has
          * @param flags by name without dashes; no value means true
          * @param environment all variables of the process
          * @throws IllegalArgumentException if a name is unknown, or the file cannot be read; one sentence
          */
-        SettingSources(Map<String, List<String>> flags, Map<String, String> environment) {
+        SettingSources(
+                Map<String, SettingItem> items, Map<String, List<String>> flags, Map<String, String> environment) {
+            this.items = items;
             flags.forEach((name, values) -> {
                 if (!name.equals(CONFIG)) {
                     add(name, values.isEmpty() ? List.of("true") : List.copyOf(values), "--" + name);
@@ -440,8 +444,8 @@ public final class NodeConfig {
             return e instanceof AccessDeniedException ? "as permission is denied" : e.getMessage();
         }
 
-        private static boolean isKnown(String name) {
-            return ITEMS.containsKey(name) || CONSTANTS.containsKey(name);
+        private boolean isKnown(String name) {
+            return items.containsKey(name) || CONSTANTS.containsKey(name);
         }
 
         private void add(String name, List<String> values, String origin) {
@@ -449,7 +453,7 @@ public final class NodeConfig {
                 throw new IllegalArgumentException(
                         "setting '" + name + "' in " + origin + " is not known (expected: " + nearest(name) + ")");
             }
-            SettingItem item = ITEMS.get(name);
+            SettingItem item = items.get(name);
             if (item == null || item.setting().fixed()) {
                 warnings.add(name + ": '" + String.join(",", values) + "' in " + origin + " has no effect (fixed now: "
                         + (item == null ? CONSTANTS.get(name) : item.setting().value()) + "): remove it");
@@ -458,8 +462,8 @@ public final class NodeConfig {
             }
         }
 
-        private static String nearest(String name) {
-            return ITEMS.values().stream()
+        private String nearest(String name) {
+            return items.values().stream()
                     .filter(item -> !item.setting().fixed() && EditDistance.of(item.name(), name) <= 2)
                     .findFirst()
                     .map(item -> "perhaps " + item.name())
@@ -473,5 +477,5 @@ public final class NodeConfig {
      * @param values at least one
      * @param origin the flag, variable or file, for messages
      */
-    private record Given(List<String> values, String origin) {}
+    record Given(List<String> values, String origin) {}
 }

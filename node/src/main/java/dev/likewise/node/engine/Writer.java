@@ -1,6 +1,7 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
@@ -22,11 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread that owns some shards. In each cycle it takes inputs from the mailbox, steps their shards, writes all
@@ -34,11 +31,6 @@ import org.slf4j.LoggerFactory;
  * durable. So under load many taps share one commit and one sync, without a timer.
  */
 final class Writer implements Runnable {
-    /**
-     * A tap that may have waited longer in its socket is refused, because its age is unknown. Event loops know the
-     * earliest arrival to the second, so this also finds several short pauses in a row.
-     */
-    private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A longer wait in the node counts as age, because the user may have tapped in another region meanwhile. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -404,83 +396,6 @@ final class Writer implements Runnable {
                 restUntil = nanos + (nanos - now) * (ALL - percent) / percent;
             }
             return isResting(nanos) ? restUntil - nanos : 0;
-        }
-    }
-
-    /**
-     * Detects pauses of the process (ADR 0015). A stopped process, a moved machine or a long garbage collection leaves
-     * taps in sockets for an unknown time. Writers cannot detect this alone, because they also wait for the disk. So a
-     * thread reads the clock every 100 ms, and a gap in its readings is a pause. Writers read the clock too before they
-     * take taps, so that they never miss a pause that has just ended. Safe for all threads.
-     */
-    static final class PauseWatch {
-        /** Shorter pauses look like a busy machine. */
-        private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-        private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-        private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
-
-        private final LongSupplier nanos;
-        private final Thread thread = new Thread(this::run, "likewise-pauses");
-        private volatile boolean stopping;
-        private volatile long seen;
-        /** A moment within the last pause; at first a moment before all taps. */
-        private volatile long pause;
-
-        /** @param nanos as {@link System#nanoTime} */
-        PauseWatch(LongSupplier nanos) {
-            this.nanos = nanos;
-            this.seen = nanos.getAsLong();
-            this.pause = seen - TimeUnit.DAYS.toNanos(1);
-        }
-
-        void start() {
-            thread.setDaemon(true);
-            seen = nanos.getAsLong();
-            thread.start();
-        }
-
-        void stop() {
-            stopping = true;
-            LockSupport.unpark(thread);
-        }
-
-        private void run() {
-            while (!stopping) {
-                look();
-                LockSupport.parkNanos(BEAT_NANOS);
-            }
-        }
-
-        /** Reads the clock, and notes a pause if there was one. */
-        void look() {
-            long now = nanos.getAsLong();
-            if (now - seen > PAUSE_NANOS) {
-                notePause(now);
-            }
-            seen = now;
-        }
-
-        private synchronized void notePause(long now) {
-            long gap = now - seen;
-            if (gap > PAUSE_NANOS) {
-                // Keep this order: other threads must not see the new clock without the pause.
-                pause = seen + PAUSE_NANOS / 2;
-                seen = now;
-                LOG.warn(
-                        "this process stood still for {} ms: taps that may have waited meanwhile are refused",
-                        TimeUnit.NANOSECONDS.toMillis(gap));
-            }
-        }
-
-        /** Whether it is known how long a tap has waited. Call {@link #look} first. */
-        boolean knowsAge(TapRequest.Age age) {
-            return !pausedAfter(age.arrivedAfter()) && age.readAt() - age.arrivedAfter() <= UNREAD_NANOS;
-        }
-
-        /** Whether the process paused after a moment. Call {@link #look} first. */
-        boolean pausedAfter(long momentNanos) {
-            return pause - momentNanos > 0;
         }
     }
 }

@@ -45,4 +45,19 @@ public record HttpBackend(
     public HttpBackend {
         config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
     }
+
+    /** The parts that likes and live counts need. A gateway has only these, and no cell of its own. */
+    public record Core(
+            Taps taps,
+            Reads reads,
+            Receipts receipts,
+            Siblings siblings,
+            NodeView view,
+            Optional<OwnCell> cell,
+            Observed observed,
+            Clock clock) {}
+
+    public Core core() {
+        return new Core(taps, reads, receipts, siblings, view, Optional.of(cell), observed, clock);
+    }
 }

@@ -1,18 +1,10 @@
 package dev.likewise.node.http;
 
-import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.config.HostPort.ListenException;
-import dev.likewise.node.http.admin.AdminApi;
-import dev.likewise.node.http.audience.AudienceApi;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
-import dev.likewise.node.http.comments.CommentsApi;
-import dev.likewise.node.http.events.ClusterRoutes;
-import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.Filter;
-import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.limit.RateLimits;
@@ -20,11 +12,9 @@ import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
-import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.ReadPool;
@@ -39,13 +29,14 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Both HTTP servers of a node. A node starts them last and stops them first: it calls {@link #drain} while the writers
+ * Both HTTP servers of a node or of a gateway. A node starts them last and stops them first: it calls {@link #drain} while the writers
  * still run, and then {@link #close}.
  */
 public final class NodeHttp implements AutoCloseable {
@@ -56,40 +47,11 @@ public final class NodeHttp implements AutoCloseable {
     private final Auth auth;
     private final RateLimits rates;
     private final LiveHub live;
-    private final EventHub events;
-    private final CommentsApi comments;
-    private final AudienceApi audience;
+    private final Role role;
     private final CountWatch watch;
     private final HttpServer publicPort;
     private final HttpServer adminPort;
     private final long drainMillis;
-
-    private NodeHttp(
-            EventLoops loops,
-            ReadPool pool,
-            Auth auth,
-            RateLimits rates,
-            LiveHub live,
-            EventHub events,
-            CommentsApi comments,
-            AudienceApi audience,
-            CountWatch watch,
-            HttpServer publicPort,
-            HttpServer adminPort,
-            long drainMillis) {
-        this.loops = loops;
-        this.pool = pool;
-        this.auth = auth;
-        this.rates = rates;
-        this.live = live;
-        this.events = events;
-        this.comments = comments;
-        this.audience = audience;
-        this.watch = watch;
-        this.publicPort = publicPort;
-        this.adminPort = adminPort;
-        this.drainMillis = drainMillis;
-    }
 
     /**
      * Listens on both ports. The admin port opens first, so a client that reaches the public port can ask for
@@ -119,37 +81,53 @@ public final class NodeHttp implements AutoCloseable {
     static NodeHttp start(
             HttpSettings settings, HttpBackend backend, Optional<Neighbours> neighbours, LongSupplier nanos)
             throws IOException {
-        HttpCounters counters = backend.observed().counters();
+        return new NodeHttp(
+                settings,
+                backend.core(),
+                (services, rates) -> new NodeRole(settings, backend, services, rates),
+                neighbours,
+                nanos);
+    }
+
+    /**
+     * As {@link #start(HttpSettings, HttpBackend, Optional)}, for any role.
+     *
+     * @param nanos the monotonic clock of the rate limits
+     */
+    public NodeHttp(
+            HttpSettings settings,
+            HttpBackend.Core backend,
+            BiFunction<Services, RateLimits, Role> roles,
+            Optional<Neighbours> neighbours,
+            LongSupplier nanos)
+            throws IOException {
         Filter.requireToken(settings.comments());
-        Auth auth = Auth.start(settings.auth(), backend.clock(), counters);
-        EventLoops loops = new EventLoops(settings.eventLoops());
-        ReadPool pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
-        RateLimits rates = new RateLimits(settings.rates(), settings.comments(), nanos);
+        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters());
+        loops = new EventLoops(settings.eventLoops());
+        pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
+        rates = new RateLimits(settings.rates(), settings.comments(), nanos);
+        drainMillis = settings.drainMillis();
         Services likes =
                 Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool, settings.comments());
-        CommentsApi comments = new CommentsApi(backend, likes, rates, settings.comments());
-        AudienceApi audience = new AudienceApi(backend, likes, rates, settings.audience());
-        LiveHub hub = new LiveHub(likes, settings.live());
+        role = roles.apply(likes, rates);
+        live = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
         if (settings.auth().visitors().isPresent() && settings.corsOrigins().isEmpty()) {
             LOG.warn(
                     "cors-origins: none, so only pages of this node's own origin get visitors; for a page elsewhere, add"
                             + " --cors-origins https://THE-PAGE'S-HOST");
         }
-        LiveApi live = new LiveApi(hub, rates, cors);
-        EventHub events = new EventHub(settings.followersMax());
         HttpServer admin = null;
         try {
             boolean loopback = settings.admin().getAddress().isLoopbackAddress();
-            Gate adminGate = auth.adminGate().orElseGet(() -> new LoopbackGate(loopback));
             admin = serve(
                     loops,
                     "admin",
                     settings.admin(),
                     settings.adminTls(),
                     new Dispatcher(
-                            new Router(with(adminRoutes(backend, pool, comments), Console.OPERATOR.routes())),
-                            adminGate,
+                            new Router(role.adminRoutes()),
+                            auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
                             Identification.NONE,
                             Cors.NONE,
                             settings.limits(),
@@ -157,27 +135,15 @@ public final class NodeHttp implements AutoCloseable {
                             backend.observed().requests()),
                     settings,
                     backend);
-            HttpServer open = serve(
+            adminPort = admin;
+            publicPort = serve(
                     loops,
                     "http",
                     settings.http(),
                     settings.tls(),
                     new Dispatcher(
                             new Router(with(
-                                    publicRoutes(
-                                            with(
-                                                    LikesApi.routes(
-                                                            likes,
-                                                            rates,
-                                                            cors,
-                                                            settings.batchesMax(),
-                                                            comments.previews(),
-                                                            audience::viewers),
-                                                    with(comments.routes(), audience.routes())),
-                                            likes,
-                                            live,
-                                            events,
-                                            backend.events()),
+                                    publicRoutes(settings, cors),
                                     neighbours.map(NodeHttp::developmentRoutes).orElse(List.of()))),
                             rates.gate(),
                             rates.users(auth.credentials()),
@@ -187,39 +153,16 @@ public final class NodeHttp implements AutoCloseable {
                             backend.observed().requests()),
                     settings,
                     backend);
-            backend.siblings().serveWith(new Forwarding(likes.taps(), rates, open)::serve);
-            CountWatch watch = hub.and(comments.start());
-            backend.reads().watch(watch);
-            hub.start();
-            events.start();
-            audience.start();
-            return new NodeHttp(
-                    loops,
-                    pool,
-                    auth,
-                    rates,
-                    hub,
-                    events,
-                    comments,
-                    audience,
-                    watch,
-                    open,
-                    admin,
-                    settings.drainMillis());
         } catch (IOException | RuntimeException e) {
             if (admin != null) {
                 admin.close();
             }
-            hub.close();
-            comments.close();
-            audience.close();
-            likes.filter().close();
-            events.close();
-            auth.close();
-            pool.close();
-            loops.close();
+            closeParts();
             throw e;
         }
+        watch = live.and(role.start(publicPort));
+        backend.reads().watch(watch);
+        live.start();
     }
 
     /**
@@ -244,7 +187,7 @@ public final class NodeHttp implements AutoCloseable {
             Optional<TlsFiles> tls,
             Dispatcher dispatcher,
             HttpSettings settings,
-            HttpBackend backend)
+            HttpBackend.Core backend)
             throws IOException {
         var self = backend.view().self();
         HeaderBlock common = HeaderBlock.of("Likewise-Region", self.region(), "Likewise-Node", self.node());
@@ -273,12 +216,11 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /** The public port's table. A test compares it with {@code openapi.yaml}. */
-    static List<RouteSpec> publicRoutes(
-            List<RouteSpec> ofLikes, Services likes, LiveApi live, EventHub events, EventLog log) {
-        List<RouteSpec> routes = new ArrayList<>(ofLikes);
-        routes.addAll(live.routes());
-        routes.add(EventsRoute.spec(events, log, likes));
-        routes.addAll(ClusterRoutes.specs(log, likes));
+    List<RouteSpec> publicRoutes(HttpSettings settings, Cors cors) {
+        List<RouteSpec> routes = with(
+                LikesApi.routes(live.services(), rates, cors, settings.batchesMax(), role.previews(), role::viewers),
+                role.routes());
+        routes.addAll(new LiveApi(live, rates, cors).routes());
         routes.add(StaticResource.OPEN_API);
         routes.add(StaticResource.LIVE_SCHEMA);
         routes.add(StaticResource.CLIENT_MODULE);
@@ -286,11 +228,8 @@ public final class NodeHttp implements AutoCloseable {
         return routes;
     }
 
-    /** The admin port's table. */
-    static List<RouteSpec> adminRoutes(HttpBackend backend, ReadPool pool, CommentsApi comments) {
-        List<RouteSpec> routes = with(AdminApi.routes(backend, pool), comments.adminRoutes());
-        routes.add(StaticResource.OPEN_API);
-        return routes;
+    Role role() {
+        return role;
     }
 
     /** All that must hear of changed counts. */
@@ -327,7 +266,7 @@ public final class NodeHttp implements AutoCloseable {
 
     /** Takes no more views, and writes those that wait. Call it while the writers take taps. Blocks. */
     public void finishViews() throws InterruptedException {
-        audience.finish(drainMillis);
+        role.finish(drainMillis);
     }
 
     /**
@@ -372,7 +311,7 @@ public final class NodeHttp implements AutoCloseable {
 
     /** The number of clients that follow the events. */
     public int followers() {
-        return events.following();
+        return role.followers();
     }
 
     /** Stops both servers at once. Running reads finish first, so close the store after this call. */
@@ -380,11 +319,13 @@ public final class NodeHttp implements AutoCloseable {
     public void close() {
         publicPort.close();
         adminPort.close();
+        closeParts();
+    }
+
+    private void closeParts() {
         live.close();
-        comments.close();
-        audience.close();
+        role.close();
         live.services().filter().close();
-        events.close();
         auth.close();
         pool.close();
         loops.close();

@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.security.SafeLog;
@@ -71,22 +72,23 @@ final class Publisher implements CountWatch, AutoCloseable {
     void watch(String channel, Subscriber subscriber, boolean wanted) {
         byPost.compute(postOf(channel), (post, known) -> {
             Set<Subscriber> all = known == null ? ConcurrentHashMap.newKeySet() : known;
-            include(all, subscriber, wanted);
+            if (include(all, subscriber, wanted)) {
+                reader.follow(Watched.POST, post, wanted);
+            }
             return all.isEmpty() ? null : all;
         });
     }
 
     /** Starts or stops to give all counts to a subscriber. */
     void watchAll(Subscriber subscriber, boolean wanted) {
-        include(byPattern, subscriber, wanted);
+        if (include(byPattern, subscriber, wanted)) {
+            reader.follow(Watched.ALL_POSTS, "", wanted);
+        }
     }
 
-    private static void include(Set<Subscriber> all, Subscriber subscriber, boolean wanted) {
-        if (wanted) {
-            all.add(subscriber);
-        } else {
-            all.remove(subscriber);
-        }
+    /** Returns whether the set has changed. */
+    private static boolean include(Set<Subscriber> all, Subscriber subscriber, boolean wanted) {
+        return wanted ? all.add(subscriber) : all.remove(subscriber);
     }
 
     @Override
@@ -125,7 +127,9 @@ final class Publisher implements CountWatch, AutoCloseable {
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();
         Map<Subscriber, List<Count>> ofComments = new HashMap<>();
-        for (String post : List.copyOf(changed)) {
+        List<String> posts = List.copyOf(changed);
+        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        for (String post : posts) {
             String text = read(post);
             if (text != null) {
                 Count count = new Count(PREFIX + Command.wordOf(post), text);

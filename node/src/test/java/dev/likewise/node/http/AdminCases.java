@@ -58,6 +58,14 @@ final class AdminCases {
                 look("/v1/admin/health"),
                 look("/v1/admin/members"),
                 look("/v1/admin/state"),
+                look("/v1/admin/gateway")
+                        .named("a gateway's socket")
+                        .with("Upgrade", "websocket")
+                        .with("Connection", "Upgrade")
+                        .with("Sec-WebSocket-Version", "13")
+                        .with("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ==")
+                        .gives(101),
+                look("/v1/admin/gateway").named("no gateway's socket").refused(426, "upgrade-required"),
                 look("/v1/admin/config"));
     }
 

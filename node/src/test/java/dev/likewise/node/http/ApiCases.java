@@ -33,6 +33,7 @@ final class ApiCases {
 
     private static boolean isSocket(ApiCase line) {
         return line.operation().endsWith(" /v1/live")
+                || line.operation().endsWith(" /v1/admin/gateway")
                 || line.call().headers().stream()
                         .anyMatch(field -> field.getKey().equals("Upgrade"));
     }

@@ -2,20 +2,6 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.config.AudienceSettings;
-import dev.likewise.node.config.CommentSettings;
-import dev.likewise.node.config.Settings.LiveSettings;
-import dev.likewise.node.http.audience.AudienceApi;
-import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
-import dev.likewise.node.http.auth.ClaimedCredentials;
-import dev.likewise.node.http.comments.CommentsApi;
-import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.likes.LikesApi;
-import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.limit.RateLimits;
-import dev.likewise.node.http.limit.RateSettings;
-import dev.likewise.node.http.live.LiveApi;
-import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.openapi.AnswerRules;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
@@ -25,22 +11,18 @@ import dev.likewise.node.http.openapi.Operation;
 import dev.likewise.node.http.openapi.RequestRules;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -103,43 +85,10 @@ class OpenApiTest {
 
     @Test
     void everyRouteIsInTheDocumentOnItsPort() throws IOException {
-        FakeNode node = new FakeNode();
-        HttpBackend backend = new HttpBackend(
-                node,
-                node,
-                node,
-                node,
-                node.events,
-                node,
-                new FakeAudits(),
-                new FakeRetirements(),
-                new FakeBackups(),
-                new FakeErasures(),
-                new FakeCell(node),
-                Optional.of(new FakeFaults()),
-                new TreeMap<>(),
-                Observed.nothing(),
-                Clock.systemUTC());
-        try (ReadPool pool = new ReadPool(1, 1)) {
-            Services likes = Services.of(
-                    backend, new ClaimedCredentials(), LikersVisibility.USERS, pool, CommentSettings.DEFAULT);
-            RateLimits rates = new RateLimits(RateSettings.OFF, System::nanoTime);
-            CommentsApi comments = new CommentsApi(backend, likes, rates, CommentSettings.DEFAULT);
-            AudienceApi audience = new AudienceApi(backend, likes, rates, AudienceSettings.DEFAULT);
-            LiveApi live = new LiveApi(new LiveHub(likes, LiveSettings.DEFAULT), rates, Cors.NONE);
-            assertThat(documented(false))
-                    .isEqualTo(names(NodeHttp.publicRoutes(
-                            Stream.concat(
-                                            LikesApi.routes(
-                                                    likes, rates, Cors.NONE, 1, comments.previews(), audience::viewers)
-                                                    .stream(),
-                                            Stream.concat(comments.routes().stream(), audience.routes().stream()))
-                                    .toList(),
-                            likes,
-                            live,
-                            new EventHub(100),
-                            backend.events())));
-            Set<String> admin = names(NodeHttp.adminRoutes(backend, pool, comments));
+        try (RunningNode running = new RunningNode()) {
+            assertThat(documented(false)).isEqualTo(names(running.http.publicRoutes(TestSettings.usual(), Cors.NONE)));
+            Set<String> admin = names(running.http.role().adminRoutes());
+            admin.removeAll(names(Console.OPERATOR.routes()));
             admin.remove("GET /openapi.yaml");
             assertThat(documented(true)).isEqualTo(admin);
         }

@@ -25,6 +25,11 @@ public final class Homes {
                 .toArray();
     }
 
+    /** How much a user prefers a node; the highest weight wins. */
+    public static long weight(long userHash, ReplicaId node) {
+        return SubjectHash.mix(userHash ^ SubjectHash.of(node.node()));
+    }
+
     /** The nodes, sorted. */
     public List<ReplicaId> nodes() {
         return nodes;

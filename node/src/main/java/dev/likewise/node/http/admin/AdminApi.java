@@ -26,7 +26,7 @@ public final class AdminApi {
     private AdminApi() {}
 
     /**
-     * All routes, in the order of the documentation.
+     * All routes of a node.
      *
      * @param pool runs what reads the disk
      */
@@ -40,12 +40,6 @@ public final class AdminApi {
         ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         CellRoutes cells = new CellRoutes(backend.cell(), pool);
         List<RouteSpec> routes = new ArrayList<>(List.of(
-                RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
-                RouteSpec.get("/readyz", node::readiness),
-                RouteSpec.get(
-                        "/metrics",
-                        Media.TEXT,
-                        new MetricsRoute(backend.observed().scraper(), pool)),
                 RouteSpec.get("/v1/admin/top", node::top),
                 RouteSpec.get("/v1/admin/health", node::health),
                 RouteSpec.get("/v1/admin/status", node::status),
@@ -60,11 +54,27 @@ public final class AdminApi {
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", erasures::order),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", erasures::audit),
                 RouteSpec.get("/v1/admin/state", node::digests),
-                RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", backend.config()))),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/audit", changes::startAudit),
                 RouteSpec.get("/v1/admin/audits/{audit}", changes::auditReport)));
+        routes.addAll(common(backend.core(), backend.config(), pool));
         routes.addAll(FaultRoutes.routes(backend.view(), backend.faults()));
         return List.copyOf(routes);
+    }
+
+    /**
+     * The routes that a gateway has too.
+     *
+     * @param config the effective settings by name
+     */
+    public static List<RouteSpec> common(HttpBackend.Core backend, Map<String, String> config, ReadPool pool) {
+        return List.of(
+                RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
+                RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(backend, request, responder)),
+                RouteSpec.get(
+                        "/metrics",
+                        Media.TEXT,
+                        new MetricsRoute(backend.observed().scraper(), pool)),
+                RouteSpec.get("/v1/admin/config", fixed(Map.of("settings", config))));
     }
 
     private static Route fixed(Object body) {
@@ -72,7 +82,7 @@ public final class AdminApi {
     }
 
     /** An answer that no cache keeps. */
-    static Response json(HttpResponseStatus status, Object body) {
+    public static Response json(HttpResponseStatus status, Object body) {
         return Response.of(status, JSON, JsonText.of(body).getBytes(StandardCharsets.UTF_8));
     }
 

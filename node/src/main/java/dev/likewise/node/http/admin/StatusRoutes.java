@@ -43,28 +43,28 @@ final class StatusRoutes {
      * with a full disk still serves counts. Two answers keep its reads in a load balancer, also where it is the
      * region's only node.
      */
-    void readiness(Request request, Responder responder) {
-        List<String> reasons = reasons(request.query().text("for"));
+    static void readiness(HttpBackend.Core backend, Request request, Responder responder) {
+        List<String> reasons = reasons(backend, request.query().text("for"));
         respond(
                 responder,
                 reasons.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 new Readiness(reasons.isEmpty(), reasons));
     }
 
-    private List<String> reasons(String purpose) {
+    private static List<String> reasons(HttpBackend.Core backend, String purpose) {
         if (purpose == null || purpose.equals("reads")) {
-            return view.notReadable().stream().toList();
+            return backend.view().notReadable().stream().toList();
         }
         if (purpose.equals("writes")) {
-            return reasons();
+            return reasons(backend);
         }
         throw ProblemException.field("for", "for: '" + purpose + "' (expected: reads or writes)");
     }
 
     /** Why the node does not take both reads and writes, one sentence each; empty if it does. */
-    private List<String> reasons() {
+    private static List<String> reasons(HttpBackend.Core backend) {
         List<String> reasons = new ArrayList<>();
-        view.notReady().ifPresent(reasons::add);
+        backend.view().notReady().ifPresent(reasons::add);
         backend.taps().refusal().filter(reason -> !reasons.contains(reason)).ifPresent(reasons::add);
         return reasons;
     }
@@ -74,7 +74,7 @@ final class StatusRoutes {
     }
 
     void status(Request request, Responder responder) {
-        List<String> reasons = reasons();
+        List<String> reasons = reasons(backend.core());
         Freshness freshness = view.freshness();
         NodeView.RegionStatus region = view.region();
         Audits.Summary audits = backend.audits().summary();

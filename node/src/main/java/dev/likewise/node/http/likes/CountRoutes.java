@@ -3,6 +3,7 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.Session;
@@ -80,6 +81,16 @@ final class CountRoutes {
         }
     }
 
+    private static void expect(LikeReader reader, List<String> posts, Set<String> with) {
+        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        if (with.contains("reactions")) {
+            reader.expect(posts, Relation.COMMENT_SETTINGS);
+        }
+        if (with.contains("shares")) {
+            reader.expect(posts, Relation.SHARE);
+        }
+    }
+
     /** Appends the members that {@code with} asks for. */
     private void extras(JsonBytes json, Set<String> with, String post, String user, Session session) {
         if (with.contains("reactions")) {
@@ -102,6 +113,7 @@ final class CountRoutes {
     private Response readCount(LikeReader reader, Request request, Subject post, Session session, Set<String> with) {
         Freshness freshness = services.view().freshness();
         String user = request.caller().user();
+        expect(reader, List.of(post.id()), with);
         Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
         PnVector columns = reader.columns(post);
@@ -162,6 +174,7 @@ final class CountRoutes {
 
     private Response readPage(LikeReader reader, List<String> posts, String user, Session session, Set<String> with) {
         Freshness freshness = services.view().freshness();
+        expect(reader, posts, with);
         List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] columns = new PnVector[posts.size()];
         Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));

@@ -1,11 +1,13 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpServer;
@@ -16,14 +18,20 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
+import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.proto.ForwardAnswer;
 import dev.likewise.replication.proto.ForwardedTap;
 import dev.likewise.replication.proto.TapAnswer;
+import dev.likewise.replication.proto.WriteCall;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
 import dev.likewise.replication.replica.Fence;
+import dev.likewise.replication.replica.Input;
+import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
+import dev.likewise.replication.wire.CellFrames;
 import dev.likewise.replication.wire.ReceiptEntries;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -34,7 +42,8 @@ import java.util.concurrent.TimeUnit;
  * {@link #serve} is the home's side. {@link Region} chooses the home, and the next one if the home is silent.
  *
  * <p>A tap travels as data, because sockets and requests share it. A read travels as its HTTP request, so that each
- * route is written only once. Safe for all threads; never blocks.
+ * route is written only once. A gateway is an entry node too; the methods for a {@link Relay} serve it.
+ * Safe for all threads; never blocks.
  */
 public final class Forwarding {
     /** A read with a larger body stays here. Else one client could fill the link with a body that inflates. */
@@ -51,8 +60,14 @@ public final class Forwarding {
         this.server = server;
     }
 
-    /** Makes a route that only reads run at the home of its user. Anonymous requests stay where they are. */
+    /**
+     * Makes a route that only reads run at the home of its user. Anonymous requests stay where they are. So do
+     * all reads at a gateway, because no home has the whole count.
+     */
     static Route atHome(Siblings siblings, Route read) {
+        if (siblings.areCells()) {
+            return read;
+        }
         return (request, responder) -> {
             String user = request.caller().user();
             if (user == null
@@ -106,25 +121,7 @@ public final class Forwarding {
 
         @Override
         public void describe(Forward.Builder forward) {
-            ForwardedTap.Builder sent = ForwardedTap.newBuilder()
-                    .setPost(tap.post())
-                    .setLike(tap.like())
-                    .setStrict(tap.strict())
-                    .setAgeMicros(tap.age().micros())
-                    .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
-                            System.nanoTime() - tap.age().readAt()));
-            if (tap.lastTap() != null) {
-                sent.setSessionTime(tap.lastTap().time().packed())
-                        .setSessionLiked(tap.lastTap().liked())
-                        .setSessionReaction(tap.lastTap().reaction());
-            }
-            if (tap.reaction() != TapRequest.NO_REACTION) {
-                sent.setReaction(tap.reaction());
-            }
-            tap.receiptKey()
-                    .ifPresent(key ->
-                            sent.setKeyHigh(key.high()).setKeyLow(key.low()).setKeyName(reply.keyName()));
-            forward.setTap(sent);
+            forward.setTap(toForward(tap, reply.keyName()));
         }
 
         @Override
@@ -134,17 +131,20 @@ public final class Forwarding {
                     throw ProblemException.of(answer.getProblem());
                 }
                 TapAnswer got = answer.getTap();
-                reply.taken(new TapService.Answer(
-                        tap.key(),
-                        ReceiptEntries.outcome(got.getOutcome()),
-                        got.getInRegion() ? Durability.REGION : Durability.NODE,
-                        got.getHidden(),
-                        got.getReplayed(),
-                        got.hasCurrent() ? Optional.of(got.getCurrent()) : Optional.empty(),
-                        got.getReactionCountsCount() == 0
-                                ? Optional.empty()
-                                : Optional.of(
-                                        new Reactions.Tally(got.getReactionCountsList(), got.getOwnReactionsList()))));
+                taps.passOn(
+                        tap,
+                        new TapService.Answer(
+                                tap.key(),
+                                ReceiptEntries.outcome(got.getOutcome()),
+                                got.getInRegion() ? Durability.REGION : Durability.NODE,
+                                got.getHidden(),
+                                got.getReplayed(),
+                                got.hasCurrent() ? Optional.of(got.getCurrent()) : Optional.empty(),
+                                got.getReactionCountsCount() == 0
+                                        ? Optional.empty()
+                                        : Optional.of(new Reactions.Tally(
+                                                got.getReactionCountsList(), got.getOwnReactionsList()))),
+                        reply);
             });
         }
 
@@ -194,7 +194,7 @@ public final class Forwarding {
             taps.requireOwn(user);
             rates.countUser(user);
             if (request.hasTap()) {
-                taps.takeHere(tap(user, visit), reply);
+                taps.takeHere(tap(user, request.getTap(), visit.transitMicros(), visit.fence()), reply);
             } else if (request.hasRead()) {
                 resume(reply, () -> server.runForwarded(user, request.getRead(), reply));
             } else {
@@ -204,30 +204,177 @@ public final class Forwarding {
         });
     }
 
-    private static TapRequest tap(String user, Region.Visit visit) {
-        ForwardedTap got = visit.request().getTap();
-        String post = Query.checkedId("post", got.getPost());
+    /** @param keyName the name of the idempotency key for problems; not empty */
+    public static ForwardedTap.Builder toForward(TapRequest tap, String keyName) {
+        ForwardedTap.Builder sent = ForwardedTap.newBuilder()
+                .setPost(tap.post())
+                .setLike(tap.like())
+                .setStrict(tap.strict())
+                .setAgeMicros(tap.age().micros())
+                .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(
+                        System.nanoTime() - tap.age().readAt()));
+        if (tap.lastTap() != null) {
+            sent.setSessionTime(tap.lastTap().time().packed())
+                    .setSessionLiked(tap.lastTap().liked())
+                    .setSessionReaction(tap.lastTap().reaction());
+        }
+        if (tap.reaction() != TapRequest.NO_REACTION) {
+            sent.setReaction(tap.reaction());
+        }
+        tap.receiptKey()
+                .ifPresent(
+                        key -> sent.setKeyHigh(key.high()).setKeyLow(key.low()).setKeyName(keyName));
+        return sent;
+    }
+
+    private static TapRequest tap(String user, ForwardedTap got, long transitMicros, Fence fence) {
+        return tap(RegisterKey.like(Query.checkedId("post", got.getPost()), user), got, transitMicros, fence);
+    }
+
+    private static TapRequest tap(RegisterKey written, ForwardedTap got, long transitMicros, Fence fence) {
         Session.Tap last = got.getSessionTime() == 0
                 ? null
                 : new Session.Tap(
-                        SubjectHash.of(post),
+                        SubjectHash.of(written.subject().id()),
                         new HybridTimestamp(got.getSessionTime()),
                         got.getSessionLiked(),
                         got.getSessionReaction());
         long now = System.nanoTime();
-        long readAt = now - TimeUnit.MICROSECONDS.toNanos(got.getWaitedMicros() + visit.transitMicros());
+        long readAt = now - TimeUnit.MICROSECONDS.toNanos(got.getWaitedMicros() + transitMicros);
         Optional<ReceiptKey> key = got.getKeyName().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ReceiptKey(got.getKeyHigh(), got.getKeyLow()));
         return new TapRequest(
-                RegisterKey.like(post, user),
+                written,
                 got.getLike(),
                 got.getStrict(),
                 last,
                 new TapRequest.Age(got.getAgeMicros(), now, readAt),
                 key,
-                visit.fence(),
+                fence,
                 got.hasReaction() ? got.getReaction() : TapRequest.NO_REACTION);
+    }
+
+    private static TapAnswer.Builder toForward(TapService.Answer answer) {
+        TapAnswer.Builder tap = TapAnswer.newBuilder()
+                .setOutcome(ReceiptEntries.entry(answer.outcome()))
+                .setInRegion(answer.durability() == Durability.REGION)
+                .setHidden(answer.hidden())
+                .setReplayed(answer.replayed());
+        answer.current().ifPresent(tap::setCurrent);
+        answer.reactions()
+                .ifPresent(tally -> tap.addAllReactionCounts(tally.counts()).addAllOwnReactions(tally.mine()));
+        return tap;
+    }
+
+    /** A gateway that waits for the answer to one call. It gets a refusal as it is, and decides what to do. */
+    public interface Relay extends Awaiting {
+        void reply(CallReply.Builder reply);
+    }
+
+    /** Takes a gateway's tap, as if a client had sent it to this node. The gateway has asked the filter. */
+    public void serveTap(Forward call, Relay gateway) {
+        String user = Query.checkedId("user", call.getUser());
+        rates.countUser(user);
+        taps.takeAtHome(tap(user, call.getTap(), 0, Fence.NONE), new RelayReply(call, gateway));
+    }
+
+    /** Runs a route of the public port for a gateway. */
+    public void serveRequest(Forward call, Relay gateway) {
+        String user = call.getUser().isEmpty() ? null : Query.checkedId("user", call.getUser());
+        server.runForwarded(user, call.getRead(), new RelayReply(call, gateway));
+    }
+
+    /** Gives a gateway's write to this node's writers. The reply has the writer's result. */
+    public void serveWrite(WriteCall call, Relay gateway) {
+        RegisterKey key = CellFrames.key(call.getKey());
+        TapRequest tap = tap(key, call.getTap(), 0, Fence.NONE);
+        taps.submit(
+                call.hasDate()
+                        ? new RelayWrite(
+                                new Input.Dated(
+                                        key,
+                                        tap.like() ? 1 : 0,
+                                        new HybridTimestamp(call.getDate()),
+                                        Math.max(0, tap.reaction()),
+                                        Body.NONE),
+                                gateway)
+                        : new RelayWrite(tap, !call.getBarrier(), gateway));
+    }
+
+    private final class RelayWrite extends PendingTap {
+        private final boolean writes;
+        private final Relay gateway;
+
+        RelayWrite(TapRequest tap, boolean writes, Relay gateway) {
+            super(tap);
+            this.writes = writes;
+            this.gateway = gateway;
+        }
+
+        RelayWrite(Input.Dated tap, Relay gateway) {
+            super(tap);
+            this.writes = true;
+            this.gateway = gateway;
+        }
+
+        @Override
+        public Executor executor() {
+            return gateway.executor();
+        }
+
+        @Override
+        public boolean writes() {
+            return writes;
+        }
+
+        @Override
+        public Optional<Receipt> receipt(TapResult result) {
+            return writes ? taps.receiptFor(request(), result) : Optional.empty();
+        }
+
+        @Override
+        public void complete(TapResult result, Durability durability) {
+            gateway.reply(CallReply.newBuilder()
+                    .setWritten(result.kind().name())
+                    .addRegisters(CellFrames.bytes(result.register()))
+                    .addRegisters(CellFrames.bytes(result.before()))
+                    .setInRegion(durability == Durability.REGION));
+        }
+
+        @Override
+        public void fail(String reason) {
+            gateway.refuse(TapService.unknown(reason));
+        }
+    }
+
+    private record RelayReply(Forward call, Relay gateway) implements TapService.Reply, Responder {
+        @Override
+        public Executor executor() {
+            return gateway.executor();
+        }
+
+        @Override
+        public String keyName() {
+            return call.getTap().getKeyName();
+        }
+
+        @Override
+        public void taken(TapService.Answer answer) {
+            gateway.reply(
+                    CallReply.newBuilder().setAnswer(ForwardAnswer.newBuilder().setTap(toForward(answer))));
+        }
+
+        @Override
+        public void respond(Response response) {
+            gateway.reply(
+                    CallReply.newBuilder().setAnswer(ForwardAnswer.newBuilder().setRead(response.toForward())));
+        }
+
+        @Override
+        public void refuse(ProblemException problem) {
+            gateway.refuse(problem);
+        }
     }
 
     /** Sends the home's answer back to the entry node. */
@@ -239,15 +386,7 @@ public final class Forwarding {
 
         @Override
         public void taken(TapService.Answer answer) {
-            TapAnswer.Builder tap = TapAnswer.newBuilder()
-                    .setOutcome(ReceiptEntries.entry(answer.outcome()))
-                    .setInRegion(answer.durability() == Durability.REGION)
-                    .setHidden(answer.hidden())
-                    .setReplayed(answer.replayed());
-            answer.current().ifPresent(tap::setCurrent);
-            answer.reactions()
-                    .ifPresent(tally -> tap.addAllReactionCounts(tally.counts()).addAllOwnReactions(tally.mine()));
-            visit.reply().accept(ForwardAnswer.newBuilder().setTap(tap));
+            visit.reply().accept(ForwardAnswer.newBuilder().setTap(toForward(answer)));
         }
 
         @Override

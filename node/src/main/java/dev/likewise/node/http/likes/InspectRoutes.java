@@ -14,7 +14,6 @@ import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
-import dev.likewise.replication.replica.ShardView;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.List;
@@ -46,7 +45,7 @@ final class InspectRoutes {
 
     private byte[] vectorJson(Subject post, String viewer) {
         // Read the positions and the lag first. Otherwise they may promise taps that the columns lack.
-        List<ShardView> views = view.shards();
+        Map<String, String> applied = view.applied(post);
         Map<String, Long> lagMillis = new TreeMap<>(view.freshness().lagMillis());
         return Json.object(json -> {
             json.writeStringField("post", post.id());
@@ -60,7 +59,11 @@ final class InspectRoutes {
                     json.writeNumberField("base_count", base);
                 }
             }
-            applied(json, post, views);
+            json.writeObjectFieldStart("applied");
+            for (Map.Entry<String, String> log : applied.entrySet()) {
+                json.writeStringField(log.getKey(), log.getValue());
+            }
+            json.writeEndObject();
             json.writeObjectFieldStart("lag_ms");
             for (Map.Entry<String, Long> lag : lagMillis.entrySet()) {
                 json.writeNumberField(lag.getKey(), lag.getValue());
@@ -104,25 +107,6 @@ final class InspectRoutes {
             json.writeEndObject();
         }
         json.writeEndObject();
-        json.writeEndObject();
-    }
-
-    /** Positions in the logs of the post's shards; several where a subject is spread, separated by commas. */
-    private void applied(JsonGenerator json, Subject post, List<ShardView> views) throws IOException {
-        int[] shards = view.placement().shardsOf(post);
-        Set<ReplicaId> origins = new TreeSet<>();
-        for (int shard : shards) {
-            origins.addAll(views.get(shard).applied().asMap().keySet());
-        }
-        json.writeObjectFieldStart("applied");
-        for (ReplicaId origin : origins) {
-            StringBuilder text = new StringBuilder();
-            for (int shard : shards) {
-                text.append(text.isEmpty() ? "" : ",")
-                        .append(views.get(shard).applied().seq(origin));
-            }
-            json.writeStringField(origin.toString(), text.toString());
-        }
         json.writeEndObject();
     }
 

@@ -116,6 +116,16 @@ public final class LikeReader {
         }
     }
 
+    /** See {@link Reads#expect}. */
+    public void expect(List<String> posts, int... relations) {
+        reads.expect(posts, relations);
+    }
+
+    /** See {@link Reads#follow}. */
+    public void follow(Reads.Watched topic, String id, boolean begins) {
+        reads.follow(topic, id, begins);
+    }
+
     /** See {@link Reads#columns}. */
     public PnVector columns(Subject post) {
         PnVector columns = mayBlock ? reads.columns(post) : reads.publishedColumns(post);
@@ -262,6 +272,11 @@ public final class LikeReader {
             hidden[i] = hidesAll || (flags.get(i).register().present() && !isAuthor(posts.get(i), viewer));
         }
         return hidden;
+    }
+
+    /** As {@link #isHidden}, for a viewer who is known not to hide all counts. */
+    boolean isHiddenByAuthor(String post, String viewer) {
+        return register(RegisterKey.hideCount(post)).present() && !isAuthor(post, viewer);
     }
 
     private boolean isAuthor(String post, String viewer) {

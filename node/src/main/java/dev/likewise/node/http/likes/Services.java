@@ -35,12 +35,12 @@ public record Services(
         Reactions reactions,
         Filter filter) {
     /**
-     * The services of a node. The caller must close their filter.
+     * The services of a node or a gateway. The caller must close their filter.
      *
      * @throws IOException if the filter's token cannot be read
      */
     public static Services of(
-            HttpBackend backend,
+            HttpBackend.Core backend,
             Credentials credentials,
             LikersVisibility likersVisibility,
             ReadPool pool,

@@ -66,7 +66,7 @@ public final class TapService {
     private final Receipts receipts;
     private final Siblings siblings;
     private final NodeView view;
-    private final OwnCell cell;
+    private final Optional<OwnCell> cell;
     private final Clock clock;
     private final LikeReader reader;
     private final ReadPool pool;
@@ -133,13 +133,17 @@ public final class TapService {
             return new Answer(key, outcome, durability, true, replayed, current, reactions);
         }
 
+        private Answer showing(long count, boolean isHidden, Optional<Reactions.Tally> tally) {
+            return new Answer(key, outcome.withCount(count), durability, isHidden, replayed, current, tally);
+        }
+
         /** The label of this answer in metrics. */
         public TapCounters.Outcome counted() {
             return replayed ? TapCounters.Outcome.REPLAYED : TapService.counted(outcome.kind());
         }
     }
 
-    TapService(HttpBackend backend, LikeReader reader, ReadPool pool, Reactions reactions, Filter filter) {
+    TapService(HttpBackend.Core backend, LikeReader reader, ReadPool pool, Reactions reactions, Filter filter) {
         this.reactions = reactions;
         this.filter = filter;
         this.taps = backend.taps();
@@ -203,13 +207,63 @@ public final class TapService {
         });
     }
 
-    private void takeAtHome(TapRequest tap, Reply reply) {
-        // A tap of unknown age stays here, where it is refused. The home would take it for a new one.
-        if (siblings.isHomeOf(tap.user()) || !taps.knowsAge(tap.age())) {
+    void takeAtHome(TapRequest tap, Reply reply) {
+        if (siblings.isHomeOf(tap.user())) {
             takeHere(tap, reply);
-        } else {
+        } else if (taps.knowsAge(tap.age())) {
             siblings.forward(new Forwarding.TapErrand(this, tap, reply));
+        } else if (siblings.areCells()) {
+            throw unknown("the gateway stood still, so the age of the tap is not known");
+        } else {
+            // A tap of unknown age stays here, where it is refused. The home would take it for a new one.
+            takeHere(tap, reply);
         }
+    }
+
+    /**
+     * Passes on the answer of a user's home. At a gateway, the home has counted only its own cell, and does not know
+     * whether the post's author hides the count. The tap is durable, so the user gets an answer in any case: without a
+     * count, if a cell cannot be asked.
+     */
+    void passOn(TapRequest tap, Answer home, Reply reply) {
+        if (!siblings.areCells() || home.hidden()) {
+            reply.taken(home);
+            return;
+        }
+        Awaiting atLeastWithoutCount = new Awaiting() {
+            @Override
+            public Executor executor() {
+                return reply.executor();
+            }
+
+            @Override
+            public void refuse(ProblemException problem) {
+                reply.taken(home.withoutCounts());
+            }
+        };
+        atLeastWithoutCount.guard(
+                () -> reader.run(atLeastWithoutCount, from -> reply.taken(recounted(tap, home, from))));
+    }
+
+    private Answer recounted(TapRequest tap, Answer home, LikeReader from) {
+        int reaction = home.reactions()
+                .flatMap(tally -> tally.mine().stream().findFirst())
+                .orElse(0);
+        SessionOverlay shown =
+                new SessionOverlay(home.current().orElse(home.outcome().liked()), false, 0, reaction);
+        SessionOverlay counted = shown;
+        if (home.outcome().kind() == TapOutcome.Kind.SUPERSEDED && tap.lastTap() != null) {
+            Register register = from.register(tap.key());
+            counted = SessionOverlay.of(register, null);
+            shown = SessionOverlay.of(register, tap.lastTap());
+        }
+        PnVector columns = from.columns(tap.key().subject());
+        return home.showing(
+                shown.count(columns),
+                from.isHiddenByAuthor(tap.post(), tap.user()),
+                home.reactions().isEmpty() && !columns.hasKinds()
+                        ? Optional.empty()
+                        : Optional.of(reactions.tally(columns, counted, shown)));
     }
 
     /** As {@link #take}, on this node. */
@@ -256,7 +310,7 @@ public final class TapService {
 
     /** Whether the columns in a tap's result are not the whole count: they are one shard's, or two cells'. */
     private boolean tapsMiscount() {
-        return view.placement().spread() > 1 || cell.isDividing();
+        return view.placement().spread() > 1 || (cell.isPresent() && cell.get().isDividing());
     }
 
     /** Submits a tap, unless it is a strict unlike without a like. Blocks for the disk. */
@@ -636,7 +690,7 @@ public final class TapService {
 
     ProblemException misdirected() {
         return misdirected(
-                cell, "this belongs to another cell than " + cell.name() + " (expected: a request to a gateway)");
+                cell(), "this belongs to another cell than " + cell().name() + " (expected: a request to a gateway)");
     }
 
     /** A 421, with the version of the cell's map. */
@@ -645,9 +699,9 @@ public final class TapService {
                 Math.min(Integer.MAX_VALUE, cell.map().version()));
     }
 
-    /** The cell whose taps this service takes. */
+    /** The cell whose taps this service takes. Only a node has one. */
     public OwnCell cell() {
-        return cell;
+        return cell.orElseThrow();
     }
 
     static ProblemException clockRefused() {

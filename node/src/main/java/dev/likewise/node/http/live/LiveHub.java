@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.HttpCounters.LiveCounters;
@@ -196,6 +197,9 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** From now on, tells a socket about its user's likes from any source. */
     void enter(String user, LiveSocket socket) {
         sockets.compute(user, (id, known) -> {
+            if (known == null) {
+                services.reader().follow(Watched.USER, id, true);
+            }
             Set<LiveSocket> own = known == null ? ConcurrentHashMap.newKeySet() : known;
             own.add(socket);
             return own;
@@ -204,13 +208,22 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     /** Undoes {@link #enter(String, LiveSocket)}; harmless if the socket never entered. */
     void leave(String user, LiveSocket socket) {
-        sockets.computeIfPresent(user, (id, own) -> own.remove(socket) && own.isEmpty() ? null : own);
+        sockets.computeIfPresent(user, (id, own) -> {
+            if (!own.remove(socket) || !own.isEmpty()) {
+                return own;
+            }
+            services.reader().follow(Watched.USER, id, false);
+            return null;
+        });
     }
 
     /** Pushes a post to a client, from the next slot of its cohort on. Call on the client's event loop. */
     LiveTopic watch(String post, Set<String> with, Cohort cohort, Viewing listener) {
         watched.incrementAndGet();
         LiveTopic topic = topics.compute(post, (id, known) -> {
+            if (known == null) {
+                services.reader().follow(Watched.POST, id, true);
+            }
             LiveTopic there = known == null ? new LiveTopic(id) : known;
             there.watchers.incrementAndGet();
             there.readAlso(with);
@@ -224,7 +237,13 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Undoes {@link #watch}. Call on the client's event loop. */
     void leave(LiveTopic topic, Cohort cohort, Viewing listener) {
         topic.listeners.computeIfPresent(cohort, (at, all) -> all.remove(listener) && all.isEmpty() ? null : all);
-        topics.computeIfPresent(topic.post(), (id, known) -> known.watchers.decrementAndGet() == 0 ? null : known);
+        topics.computeIfPresent(topic.post(), (id, known) -> {
+            if (known.watchers.decrementAndGet() > 0) {
+                return known;
+            }
+            services.reader().follow(Watched.POST, id, false);
+            return null;
+        });
         watched.decrementAndGet();
     }
 

@@ -20,6 +20,11 @@ public interface Awaiting {
         } catch (ProblemException e) {
             refuse(e);
         } catch (StoreException e) {
+            if (e.getCause() instanceof ProblemException ofCell) {
+                // A gateway's store is its cells.
+                refuse(ofCell);
+                return;
+            }
             // No stack trace: a broken disk fails for every request.
             LoggerFactory.getLogger(Awaiting.class).warn("A read failed: {}", e.getMessage());
             refuse(new ProblemException(ProblemType.NOT_READABLE, "the store could not be read").retryAfter(1));

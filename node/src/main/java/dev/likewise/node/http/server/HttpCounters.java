@@ -34,7 +34,8 @@ public record HttpCounters(
         ReasonCounters<VisitorEvent> visitors,
         ReasonCounters<CommentEvent> comments,
         ReasonCounters<FilterOutcome> filter,
-        ViewCounters views) {
+        ViewCounters views,
+        GatewayCounters gateways) {
     /** All counters at 0. */
     public HttpCounters() {
         this(
@@ -48,8 +49,19 @@ public record HttpCounters(
                 new ReasonCounters<>(VisitorEvent.class),
                 new ReasonCounters<>(CommentEvent.class),
                 new ReasonCounters<>(FilterOutcome.class),
-                new ViewCounters(new LongAdder(), new LongAdder(), new AtomicLong(), new LongAdder()));
+                new ViewCounters(new LongAdder(), new LongAdder(), new AtomicLong(), new LongAdder()),
+                new GatewayCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
+
+    /**
+     * What gateways cost a node.
+     *
+     * @param links the gateways that are connected now
+     * @param calls all calls of gateways
+     * @param parts the parts of counts and flags that calls have asked for; without those that are pushed
+     * @param followedPosts the posts that are followed now, summed over the gateways
+     */
+    public record GatewayCounters(LongAdder links, LongAdder calls, LongAdder parts, LongAdder followedPosts) {}
 
     /**
      * The views of posts.

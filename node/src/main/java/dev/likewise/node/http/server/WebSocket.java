@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.security.SafeLog;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -42,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A WebSocket for text messages (RFC 6455). Netty does the handshake and the frames. This class adds back pressure: it
+ * A WebSocket for text messages, or for binary ones (RFC 6455). Netty does the handshake and the frames. This class adds back pressure: it
  * reads nothing while the client does not read. So a client that only talks cannot fill the node's memory. Runs on the
  * event loop.
  */
@@ -65,7 +66,12 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         /** Not called if the client left before the handshake. */
         void opened(WebSocket socket);
 
-        /** @param text a whole message, valid UTF-8 */
+        /** Whether the messages in both directions are binary. */
+        default boolean isBinary() {
+            return false;
+        }
+
+        /** @param text a whole message; valid UTF-8, unless it is binary */
         void message(byte[] text);
 
         /** The client reads again, see {@link WebSocket#isWritable}. */
@@ -168,9 +174,9 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         if (frame instanceof CloseWebSocketFrame) {
             close(WebSocketCloseStatus.NORMAL_CLOSURE, "");
             ctx.close();
-        } else if (frame instanceof BinaryWebSocketFrame) {
+        } else if (frame instanceof BinaryWebSocketFrame && !handler.isBinary()) {
             close(WebSocketCloseStatus.POLICY_VIOLATION, "a binary message (expected: text)");
-        } else if (frame instanceof TextWebSocketFrame && !ended) {
+        } else if ((frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) && !ended) {
             handler.message(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof PingWebSocketFrame && !ended && isWritable()) {
             // A client that does not read gets no pong, or pongs would pile up.
@@ -188,11 +194,14 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         return context.channel().isWritable();
     }
 
-    /** Writes one text message. */
+    /** Writes one message. */
     @Override
     public void write(byte[] text) {
         if (!ended) {
-            context.write(new TextWebSocketFrame(Unpooled.wrappedBuffer(text)), context.voidPromise());
+            ByteBuf bytes = Unpooled.wrappedBuffer(text);
+            context.write(
+                    handler.isBinary() ? new BinaryWebSocketFrame(bytes) : new TextWebSocketFrame(bytes),
+                    context.voidPromise());
         }
     }
 

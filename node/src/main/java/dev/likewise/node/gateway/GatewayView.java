@@ -1,0 +1,245 @@
+package dev.likewise.node.gateway;
+
+import dev.likewise.crdt.CellMap.Cell;
+import dev.likewise.crdt.Member;
+import dev.likewise.crdt.MemberTable;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ShardPlacement;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Health;
+import dev.likewise.node.api.NodeView;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.replication.proto.Call;
+import dev.likewise.replication.proto.CellStatus;
+import dev.likewise.replication.replica.ShardView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state of a gateway, as the routes of a node ask for it. Its members are those of all cells, and its peers are the
+ * nodes that it is linked to. It has no shards. Safe for all threads.
+ */
+final class GatewayView implements NodeView {
+    private static final Freshness UNKNOWN = new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of());
+
+    private record Measured(long atNanos, Instant asOf) {}
+
+    private final GatewayConfig config;
+    private final Cells cells;
+    private final ReplicaId self;
+
+    /** The cells' {@code as_of} in the last {@code count-cache}, the oldest first. It belongs to {@link #keep}. */
+    private final Deque<Measured> measured = new ArrayDeque<>();
+
+    private volatile Freshness freshness = UNKNOWN;
+    private volatile long tapAgeLimitMillis;
+    private volatile boolean stopping;
+
+    GatewayView(GatewayConfig config, Cells cells) {
+        this.config = config;
+        this.cells = cells;
+        this.self = ReplicaId.of(config.shared().region(), config.shared().name(), "gateway");
+        this.tapAgeLimitMillis = config.shared().settings().replication().tapAgeLimitMillis();
+    }
+
+    /** Takes the newest words of the nodes. Call it several times a second, on one thread. */
+    void keep() {
+        Instant asOf = Instant.MAX;
+        SortedSet<String> behind = new TreeSet<>();
+        Map<String, Long> lagMillis = new TreeMap<>();
+        long ageLimit = Long.MAX_VALUE;
+        for (Cell cell : cells.map().cells()) {
+            CellLink node = cells.nearest(cell);
+            if (node == null) {
+                // The parts of this cell may be of any age.
+                asOf = Instant.EPOCH;
+                behind.add(self.region());
+            } else {
+                CellStatus status = node.heard().status();
+                asOf = earlier(asOf, Instant.EPOCH.plus(status.getAsOfMicros(), ChronoUnit.MICROS));
+                behind.addAll(status.getBehindList());
+                status.getLagMillisMap().forEach((region, lag) -> lagMillis.merge(region, lag, Math::max));
+                ageLimit = Math.min(ageLimit, status.getTapAgeLimitMillis());
+            }
+        }
+        if (ageLimit < Long.MAX_VALUE) {
+            tapAgeLimitMillis = ageLimit;
+        }
+        freshness = new Freshness(promised(asOf.equals(Instant.MAX) ? Instant.EPOCH : asOf), behind, lagMillis);
+    }
+
+    /** A part that is kept has only what its cell had promised when the part was read. */
+    private Instant promised(Instant now) {
+        long nanos = System.nanoTime();
+        long keptNanos = TimeUnit.MILLISECONDS.toNanos(config.own().countCacheMillis());
+        measured.addLast(new Measured(nanos, now));
+        Measured beforeAllParts = null;
+        while (!measured.isEmpty() && nanos - measured.getFirst().atNanos() >= keptNanos) {
+            beforeAllParts = measured.removeFirst();
+        }
+        if (beforeAllParts == null) {
+            return Instant.EPOCH;
+        }
+        measured.addFirst(beforeAllParts);
+        return measured.stream().map(Measured::asOf).reduce(now, GatewayView::earlier);
+    }
+
+    private static Instant earlier(Instant a, Instant b) {
+        return a.isBefore(b) ? a : b;
+    }
+
+    /** From now on, balancers are told to avoid this gateway. */
+    void stop() {
+        stopping = true;
+    }
+
+    @Override
+    public String cluster() {
+        return "gateway";
+    }
+
+    @Override
+    public ReplicaId self() {
+        return self;
+    }
+
+    @Override
+    public ShardPlacement placement() {
+        return new ShardPlacement(1, 1);
+    }
+
+    /** One cell that is away is no reason: all gateways would leave their balancers, and the fault would reach all users. */
+    @Override
+    public Optional<String> notReady() {
+        if (stopping) {
+            return Optional.of("the gateway stops");
+        }
+        return cells.whyNoMap()
+                .or(() -> warnings().size() == cells.map().cells().size()
+                        ? Optional.of(String.join("; ", warnings()))
+                        : Optional.empty());
+    }
+
+    /** Clients read this, so it names no URLs. */
+    @Override
+    public Optional<String> notReadable() {
+        return notReady().map(why -> stopping ? why : "the gateway reaches no cell; its log says why");
+    }
+
+    /** One sentence for each cell that is away. */
+    @Override
+    public List<String> warnings() {
+        return cells.map().cells().stream()
+                .filter(cell -> cells.nearest(cell) == null)
+                .map(cell -> cells.whyAway(cell.name(), cell.urls()))
+                .toList();
+    }
+
+    @Override
+    public Health health() {
+        throw new IllegalStateException("invariant broken: only nodes judge their health");
+    }
+
+    @Override
+    public boolean isJoining() {
+        return !cells.map().isComplete();
+    }
+
+    @Override
+    public long tapAgeLimitMillis() {
+        return tapAgeLimitMillis;
+    }
+
+    @Override
+    public Freshness freshness() {
+        return freshness;
+    }
+
+    /** Clients must come to gateways, so each member has the URLs of its region's gateways. */
+    @Override
+    public MemberTable members() {
+        SortedMap<String, List<String>> urls = config.urlsByRegion();
+        config.shared()
+                .settings()
+                .node()
+                .advertiseHttp()
+                .ifPresent(own -> urls.putIfAbsent(self.region(), List.of(own)));
+        // After a division, each cell has retired the other's replicas.
+        Map<ReplicaId, Boolean> retired = new TreeMap<>();
+        for (CellLink link : cells.links().all()) {
+            if (link.heard() != null) {
+                link.heard()
+                        .members()
+                        .asMap()
+                        .forEach((id, member) -> retired.merge(id, member.retired(), Boolean::logicalAnd));
+            }
+        }
+        MemberTable members = MemberTable.EMPTY;
+        for (Map.Entry<ReplicaId, Boolean> one : retired.entrySet()) {
+            List<String> http = urls.getOrDefault(one.getKey().region(), List.of());
+            members = members.with(one.getKey(), new Member(0, List.of(), http, one.getValue()));
+        }
+        return members;
+    }
+
+    @Override
+    public List<PeerStatus> peers() {
+        List<PeerStatus> peers = new ArrayList<>();
+        for (CellLink link : cells.links().all()) {
+            Optional<ReplicaId> node = Optional.ofNullable(link.heard()).map(CellLink.Heard::replica);
+            peers.add(new PeerStatus(
+                    node.map(ReplicaId::toString).orElse(link.url()),
+                    node.map(ReplicaId::region).orElse(""),
+                    link.url(),
+                    link.isUp() ? "up" : "down",
+                    cells.links().trouble(link.url()).orElse(""),
+                    true,
+                    0,
+                    0,
+                    -1,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0));
+        }
+        return peers;
+    }
+
+    @Override
+    public RegionStatus region() {
+        return new RegionStatus("node", List.of());
+    }
+
+    @Override
+    public List<ShardView> shards() {
+        return List.of();
+    }
+
+    @Override
+    public SortedMap<String, String> applied(Subject post) {
+        Call call = Call.newBuilder().setApplied(post.id()).build();
+        SortedMap<String, String> applied = new TreeMap<>();
+        Cells.await(cells.byMap(map -> Cells.all(map.cells().stream()
+                        .map(cell -> cells.ask(cell, null, call::toBuilder))
+                        .toList())))
+                .forEach(replied -> applied.putAll(replied.reply().getAppliedMap()));
+        return applied;
+    }
+
+    @Override
+    public List<ShardDigest> digests() {
+        return List.of();
+    }
+}

@@ -1,0 +1,201 @@
+package dev.likewise.node.gateway;
+
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.security.TlsFiles.PemFile;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one {@link CellLink} to each URL, and dials again when a link ends. Safe for all threads. */
+final class Links implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+
+    /** The mean pause between two attempts. It varies, so that many gateways do not dial a new node at once. */
+    private static final long REDIAL_MILLIS = 400;
+
+    private static final long STOP_MILLIS = 5_000;
+
+    private final GatewayConfig.GatewaySettings settings;
+    private final long timeoutMillis;
+    private final CellLink.Listener listener;
+    private final EventLoopGroup loops;
+
+    /** Names and files are looked up here. One slow name must not delay the other nodes. */
+    private final ExecutorService diallers =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("likewise-dial", true));
+
+    private final Map<String, CellLink> links = new ConcurrentSkipListMap<>();
+
+    /** Why the last link to a URL has ended, until one is up again. */
+    private final Map<String, String> troubles = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> redialNanos = new ConcurrentHashMap<>();
+
+    /** @throws IOException if a file of the settings cannot be used */
+    Links(GatewayConfig config, int threads, CellLink.Listener listener) throws IOException {
+        this.settings = config.own();
+        this.timeoutMillis = config.shared().settings().replication().linkTimeoutMillis();
+        this.listener = listener;
+        handshake();
+        if (settings.cellCaFile().isPresent()) {
+            tls();
+        }
+        loops = new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory("likewise-cells"), NioIoHandler.newFactory());
+    }
+
+    /** The newest link to each URL, in any state. */
+    Collection<CellLink> all() {
+        return links.values();
+    }
+
+    /** Why there is no link to a URL; empty if there is one, or if the first attempt has not ended. */
+    Optional<String> trouble(String url) {
+        return Optional.ofNullable(troubles.get(url));
+    }
+
+    /** Dials the URLs that need it, and ends the links to all others. Call it several times a second. */
+    synchronized void keep(Set<String> urls) {
+        for (CellLink link : List.copyOf(links.values())) {
+            String url = link.url();
+            if (!urls.contains(url)) {
+                links.remove(url);
+                troubles.remove(url);
+                redialNanos.remove(url);
+                link.end("the map no longer has this URL");
+            } else if (link.whyEnded() != null) {
+                redialLater(link);
+            } else if (link.isUp() && troubles.remove(url) != null) {
+                LOG.info("{} is back", url);
+            }
+            link.check();
+        }
+        urls.stream().filter(url -> !links.containsKey(url)).forEach(this::dial);
+    }
+
+    private void redialLater(CellLink ended) {
+        String url = ended.url();
+        if (!ended.whyEnded().equals(troubles.put(url, ended.whyEnded()))) {
+            LOG.warn("no link to {}: {}", url, ended.whyEnded());
+        }
+        long pause = ThreadLocalRandom.current().nextLong(REDIAL_MILLIS / 2, REDIAL_MILLIS * 3 / 2);
+        long due = redialNanos.computeIfAbsent(url, first -> System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause));
+        if (System.nanoTime() - due >= 0) {
+            redialNanos.remove(url);
+            dial(url);
+        }
+    }
+
+    private void dial(String url) {
+        CellLink link = new CellLink(url, timeoutMillis, listener);
+        links.put(url, link);
+        diallers.execute(() -> {
+            try {
+                connect(link);
+            } catch (UnknownHostException e) {
+                link.end("the host is not known");
+            } catch (IOException | RuntimeException e) {
+                link.end(String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    private void connect(CellLink link) throws IOException {
+        URL url = URI.create(link.url()).toURL();
+        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(url.getHost()), port);
+        Optional<SslContext> tls = url.getProtocol().equals("https") ? Optional.of(tls()) : Optional.empty();
+        HttpHeaders handshake = handshake();
+        new Bootstrap()
+                .group(loops)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        tls.ifPresent(context ->
+                                channel.pipeline().addLast(context.newHandler(channel.alloc(), url.getHost(), port)));
+                        link.attach(channel, handshake);
+                    }
+                })
+                .connect(address)
+                .addListener(done -> {
+                    if (!done.isSuccess()) {
+                        link.end(String.valueOf(done.cause().getMessage()));
+                    }
+                });
+    }
+
+    private SslContext tls() throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
+        if (settings.cellCaFile().isPresent()) {
+            builder.trustManager(
+                    new PemFile("cell-ca-file", settings.cellCaFile().get()).certificates("certificates in PEM"));
+        }
+        return builder.build();
+    }
+
+    private HttpHeaders handshake() throws IOException {
+        HttpHeaders headers = new DefaultHttpHeaders();
+        if (settings.cellTokenFile().isPresent()) {
+            headers.set(
+                    HttpHeaderNames.AUTHORIZATION,
+                    "Bearer " + token(settings.cellTokenFile().get()));
+        }
+        return headers;
+    }
+
+    private static String token(Path file) throws IOException {
+        String expected = " (expected: a copy of the nodes' admin-token-file)";
+        String token;
+        try {
+            token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        } catch (IOException e) {
+            throw new IOException("cell-token-file: '" + file + "' cannot be read" + expected, e);
+        }
+        if (!token.matches("[!-~]+")) {
+            throw new IOException("cell-token-file: '" + file + "' holds no token" + expected);
+        }
+        return token;
+    }
+
+    /** Ends all links, and waits for their threads. */
+    @Override
+    public void close() {
+        diallers.shutdownNow();
+        loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
+    }
+}

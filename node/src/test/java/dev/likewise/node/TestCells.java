@@ -1,0 +1,109 @@
+package dev.likewise.node;
+
+import dev.likewise.crdt.CellMap;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.gateway.Gateway;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/** Cells and gateways in this process, on free ports and real disks. */
+public final class TestCells implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private final Path dir;
+    private final Map<String, TestCluster> cells = new TreeMap<>();
+    private final List<String> cellUrls = new ArrayList<>();
+    private final List<Gateway> gateways = new ArrayList<>();
+
+    public TestCells(Path dir) {
+        this.dir = dir;
+    }
+
+    /** Founds a cell with one node in each region. */
+    public TestCluster cell(String name, String... regions) {
+        return cell(name, UnaryOperator.identity(), regions);
+    }
+
+    /** As {@link #cell(String, String...)}, with other settings. */
+    public TestCluster cell(String name, UnaryOperator<NodeConfig> settings, String... regions) {
+        TestCluster cluster = new TestCluster(dir.resolve(name));
+        cells.put(name, cluster);
+        for (String region : regions) {
+            Node node = cluster.start(
+                    settings.apply(cluster.config(region).with("cell", name).with("found", "true")));
+            cellUrls.add(name + "=" + adminUrl(node));
+        }
+        return cluster;
+    }
+
+    public TestCluster get(String cell) {
+        return cells.get(cell);
+    }
+
+    public static String adminUrl(Node node) {
+        return "http://127.0.0.1:" + node.adminAddress().getPort();
+    }
+
+    /** The settings of a gateway: free ports, and all cells that were founded. */
+    public GatewayConfig config(String region) {
+        return GatewayConfig.of(region)
+                .with("http", "127.0.0.1:0")
+                .with("admin", "127.0.0.1:0")
+                .with("drain-notice", "0ms")
+                .with("link-timeout", "20s")
+                .with("cell-url", cellUrls.toArray(String[]::new));
+    }
+
+    public Gateway gateway(String region) {
+        return gateway(config(region));
+    }
+
+    /** Starts a gateway, and waits until it is linked to all nodes and each cell reads its own range. */
+    public Gateway gateway(GatewayConfig config) {
+        Gateway gateway = start(config);
+        Awaitility.await()
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> gateway.view().notReady().isEmpty()
+                        && gateway.view().peers().stream().allMatch(peer -> peer.isUp())
+                        && gateway.isAgreed());
+        return gateway;
+    }
+
+    /** Starts a gateway, and does not wait. */
+    public Gateway start(GatewayConfig config) {
+        try {
+            Gateway gateway = Gateway.start(config);
+            gateways.add(gateway);
+            return gateway;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Endless users of one cell: some of {@code u0}, {@code u1} and so on. */
+    public static Stream<String> usersOf(CellMap map, String cell) {
+        UserRange range = map.rangeOf(cell);
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "u" + i)
+                .filter(user -> range.has(UserRange.positionOf(user)));
+    }
+
+    @Override
+    public void close() {
+        gateways.forEach(Gateway::close);
+        cells.values().forEach(TestCluster::close);
+    }
+}

@@ -1,0 +1,261 @@
+package dev.likewise.node.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.redis.RedisSocket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What only a gateway does, against real cells. The tests of the public API run against a gateway too. */
+class GatewayTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @TempDir
+    Path dir;
+
+    private TestCells cells;
+
+    private record Answer(int status, JsonObject json, HttpResponse<String> whole) {}
+
+    @BeforeEach
+    void begin() {
+        cells = new TestCells(dir);
+    }
+
+    @AfterEach
+    void end() {
+        cells.close();
+    }
+
+    private static Answer call(
+            InetSocketAddress at, String method, String path, String user, String body, String... headers)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + at.getPort() + path))
+                .timeout(LIMIT)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (user != null) {
+            request.header("X-User-Id", user);
+        }
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        HttpResponse<String> answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new Answer(answer.statusCode(), JsonObject.read(answer.body().getBytes(StandardCharsets.UTF_8)), answer);
+    }
+
+    private static Answer like(Gateway at, String post, String user, String... headers) throws Exception {
+        return call(at.httpAddress(), "POST", "/v1/posts/" + post + "/likes", user, "", headers);
+    }
+
+    private static Answer count(Gateway at, String post, String user) throws Exception {
+        return call(at.httpAddress(), "GET", "/v1/posts/" + post + "/likes", user, "");
+    }
+
+    private static List<String> users(Gateway gateway, String cell, int n) {
+        return TestCells.usersOf(gateway.map(), cell).limit(n).toList();
+    }
+
+    @Test
+    void eachUserGoesToOneCellAndTheCountIsTheSum() throws Exception {
+        Node a = cells.cell("a", "us").get("us");
+        Node b = cells.cell("b", "us").get("us");
+        Gateway gateway = cells.gateway("us");
+        List<String> all = Stream.concat(users(gateway, "a", 3).stream(), users(gateway, "b", 4).stream())
+                .toList();
+
+        for (String user : all) {
+            assertThat(like(gateway, "p", user).json().number("count")).isEqualTo(all.indexOf(user) + 1);
+        }
+
+        assertThat(TestCluster.count(a, "p")).isEqualTo(3);
+        assertThat(TestCluster.count(b, "p")).isEqualTo(4);
+        assertThat(count(gateway, "p", null).json().texts("sample"))
+                .isEqualTo(all.stream().sorted().limit(3).toList());
+        assertThat(call(gateway.httpAddress(), "GET", "/v1/posts/p/likers", "x", "")
+                        .json()
+                        .list("likers"))
+                .extracting(liker -> liker.text("user"))
+                .isEqualTo(all.stream().sorted().toList());
+        assertThat(call(a.httpAddress(), "POST", "/v1/posts/p/likes", all.get(6), "")
+                        .status())
+                .isEqualTo(421);
+    }
+
+    @Test
+    void usersSeeTheirOwnTapsAndKeysThroughAnotherGatewayAtOnce() throws Exception {
+        cells.cell("a", "us");
+        cells.cell("b", "us");
+        Gateway one = cells.gateway(cells.config("us").with("count-cache", "1min"));
+        Gateway other = cells.gateway(cells.config("us").with("count-cache", "1min"));
+        String user = users(one, "b", 1).get(0);
+        assertThat(count(other, "p", null).json().number("count")).isZero();
+
+        assertThat(like(one, "p", user, "Idempotency-Key", "k").status()).isEqualTo(201);
+
+        assertThat(count(other, "p", null).json().number("count")).isZero();
+        assertThat(Instant.parse(count(other, "p", null).json().text("as_of")))
+                .as("a count that is kept promises nothing newer than itself")
+                .isBefore(Instant.now().minusSeconds(50));
+        assertThat(count(other, "p", user).json().members()).containsEntry("liked", true);
+        assertThat(count(other, "p", user).json().number("count")).isEqualTo(1);
+        assertThat(like(other, "p", user, "Idempotency-Key", "k")
+                        .whole()
+                        .headers()
+                        .firstValue("Idempotent-Replayed"))
+                .contains("true");
+    }
+
+    @Test
+    void theFirstCellHidesACountFromTheUsersOfAllCells() throws Exception {
+        cells.cell("a", "us");
+        cells.cell("b", "us");
+        Gateway gateway = cells.gateway("us");
+        List<String> ofB = users(gateway, "b", 2);
+        assertThat(like(gateway, "p", ofB.get(0)).json().has("count")).isTrue();
+
+        call(
+                gateway.httpAddress(),
+                "PUT",
+                "/v1/posts/p/settings",
+                "app",
+                "{\"author\":\"" + ofB.get(1) + "\",\"hide_count\":true}");
+
+        assertThat(like(gateway, "p", ofB.get(0)).json().has("count")).isFalse();
+        assertThat(like(gateway, "p", ofB.get(1)).json().number("count")).isEqualTo(2);
+    }
+
+    @Test
+    void anotherRegionTakesOverAndAFaultStaysInItsCell() throws Exception {
+        cells.cell("a", "us");
+        TestCluster b = cells.cell("b", "us", "eu");
+        Gateway gateway = cells.gateway(cells.config("us").with("count-cache", "100ms"));
+        List<String> ofA = users(gateway, "a", 1);
+        List<String> ofB = users(gateway, "b", 3);
+        assertThat(like(gateway, "p", ofB.get(0)).json().text("version")).contains("us/us-1");
+
+        b.stop("us");
+        assertThat(like(gateway, "p", ofB.get(1)).json().text("version")).contains("eu/eu-1");
+        await().atMost(LIMIT).until(() -> count(gateway, "p", null).json().number("count") == 2);
+
+        b.stop("eu");
+        await().atMost(LIMIT)
+                .until(() -> !gateway.view().warnings().isEmpty()
+                        && gateway.view().freshness().asOf().equals(Instant.EPOCH));
+        assertThat(gateway.view().notReady()).isEmpty();
+        assertThat(like(gateway, "p", ofB.get(2)).status()).isEqualTo(503);
+        assertThat(like(gateway, "p", ofA.get(0)).json().number("count")).isEqualTo(3);
+        assertThat(count(gateway, "p", null).json().texts("behind")).contains("us");
+        Answer unknownPost = like(gateway, "q", ofA.get(0));
+        assertThat(unknownPost.status()).isEqualTo(201);
+        assertThat(unknownPost.json().has("count"))
+                .as("half a count is not shown")
+                .isFalse();
+        assertThat(count(gateway, "q", null).status()).isEqualTo(503);
+    }
+
+    @Test
+    void viewersAndSubscribersHearOfTapsThroughAnotherGateway() throws Exception {
+        cells.cell("a", "us");
+        TestCluster b = cells.cell("b", "us", "eu");
+        Gateway tapped = cells.gateway("us");
+        // Only pushes can change what this gateway shows.
+        Gateway watched = cells.gateway(cells.config("us")
+                .with("count-cache", "1min")
+                .with("live-tick", "100ms")
+                .with("redis", "127.0.0.1:0"));
+        List<String> ofB = users(tapped, "b", 2);
+        Queue<String> messages = new ConcurrentLinkedQueue<>();
+        WebSocket socket = HTTP.newWebSocketBuilder()
+                .buildAsync(
+                        URI.create("ws://127.0.0.1:" + watched.httpAddress().getPort() + "/v1/live?user=" + ofB.get(0)),
+                        new WebSocket.Listener() {
+                            @Override
+                            public CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+                                messages.add(text.toString());
+                                from.request(1);
+                                return null;
+                            }
+                        })
+                .join();
+        socket.sendText("{\"type\":\"subscribe\",\"posts\":[\"p\"]}", true).join();
+        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":0")));
+
+        like(tapped, "p", users(tapped, "a", 1).get(0));
+        like(tapped, "p", ofB.get(0));
+        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"liked\":true")));
+        await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":2")));
+
+        b.stop("us");
+        try (RedisSocket redis = new RedisSocket(watched.redisAddress().orElseThrow())) {
+            redis.send("SUBSCRIBE likes:p\r\n");
+            like(tapped, "p", ofB.get(1));
+            await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":3")));
+        }
+        socket.abort();
+    }
+
+    @Test
+    void cellsThatHaveLikesAreNotSharedOut() throws Exception {
+        Node a = cells.cell("a", "us").get("us");
+        Node b = cells.cell("b", "us").get("us");
+        TestCluster.likes(b, 0, 10);
+
+        Gateway gateway = cells.start(cells.config("us"));
+
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(gateway.view().notReady().orElse("")).contains("cell b has likes already"));
+        assertThat(like(gateway, "p", "ann").status()).isEqualTo(503);
+        assertThat(a.cell().map().entries()).isEmpty();
+
+        Gateway ofOne = cells.gateway(cells.config("us").with("cell-url", "b=" + TestCells.adminUrl(b)));
+        assertThat(count(ofOne, "p0", null).json().number("count")).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeWantsItsAdminTokenAndItsOwnName() throws Exception {
+        Path token = Files.writeString(dir.resolve("token"), "a-token-of-the-admin-port\n");
+        Node node = cells.cell("a", config -> config.with("admin-token-file", token.toString()), "us")
+                .get("us");
+
+        Gateway without = cells.start(cells.config("us"));
+        Gateway misnamed = cells.start(cells.config("us")
+                .with("cell-token-file", token.toString())
+                .with("cell-url", "z=" + TestCells.adminUrl(node)));
+
+        await().atMost(LIMIT).untilAsserted(() -> {
+            assertThat(without.view().notReady().orElse("")).contains("401", "cell-token-file");
+            assertThat(misnamed.view().notReady().orElse("")).contains("the node's setting cell is a");
+        });
+        assertThat(count(without, "p", null).whole().body()).doesNotContain("127.0.0.1");
+        Gateway with = cells.gateway(cells.config("us").with("cell-token-file", token.toString()));
+        assertThat(like(with, "p", "ann").status()).isEqualTo(201);
+    }
+}

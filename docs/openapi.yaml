@@ -2337,19 +2337,7 @@ paths:
         content:
           application/json:
             schema:
-              type: object
-              required: [urls]
-              additionalProperties: false
-              properties:
-                urls:
-                  description: the admin port of each node, as gateways reach it
-                  type: array
-                  minItems: 1
-                  maxItems: 32
-                  items:
-                    type: string
-                    pattern: "^https?://[^/?#@ ]+$"
-                    examples: ["http://main-eu:7080"]
+              $ref: "#/components/schemas/CellUrls"
             example:
               urls: ["http://main-eu:7080"]
       responses:
@@ -4175,14 +4163,7 @@ components:
           description: the node's setting `cell`
           type: string
         range:
-          description: the positions of the users whose writes the node takes; `to` is the first one after them
-          type: object
-          required: [from, to]
-          properties:
-            from:
-              type: integer
-            to:
-              type: integer
+          $ref: "#/components/schemas/UserRange"
         dividing:
           description: whether the node still has the likes of the other half
           type: boolean
@@ -4191,20 +4172,45 @@ components:
         cells:
           type: array
           items:
-            type: object
-            required: [name, version, from, urls]
-            properties:
-              name:
-                type: string
-              version:
-                type: integer
-              from:
-                description: the cell's first position; 4294967296 if it has no users. It ends where the next cell begins.
-                type: integer
-              urls:
-                type: array
-                items:
-                  type: string
+            $ref: "#/components/schemas/CellEntry"
+    CellUrls:
+      type: object
+      required: [urls]
+      additionalProperties: false
+      properties:
+        urls:
+          description: the admin port of each node, as gateways reach it
+          type: array
+          minItems: 1
+          maxItems: 32
+          items:
+            type: string
+            pattern: "^https?://[^/?#@ ]+$"
+            examples: ["http://main-eu:7080"]
+    UserRange:
+      description: the positions of the users whose writes the node takes; `to` is the first one after them
+      type: object
+      required: [from, to]
+      properties:
+        from:
+          type: integer
+        to:
+          type: integer
+    CellEntry:
+      type: object
+      required: [name, version, from, urls]
+      properties:
+        name:
+          type: string
+        version:
+          type: integer
+        from:
+          description: the cell's first position; 4294967296 if it has no users. It ends where the next cell begins.
+          type: integer
+        urls:
+          type: array
+          items:
+            type: string
     Status:
       type: object
       required: [cluster, region, node, replica, version, started_at, uptime_ms, ready, reasons, warnings, shards, spread, as_of, behind, lag_ms, peers, members, acks, durability, siblings, unsent_records, pending_shards, tombstones, audit]

@@ -1,6 +1,7 @@
 package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +15,13 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
+import dev.likewise.node.api.Faults;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.engine.Engine;
+import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
@@ -26,11 +34,14 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -280,5 +291,129 @@ class CellTest {
         eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
         await().atMost(LIMIT).until(() -> state.get() == Erasures.State.REMOVED);
         assertThat(TestCluster.count(eu, "p")).isZero();
+    }
+
+    /** An unlike whose answer the test can wait for. */
+    private static final class Unlike extends PendingTap {
+        final CompletableFuture<TapResult> answer = new CompletableFuture<>();
+
+        Unlike(String user) {
+            super(TapRequest.plain(RegisterKey.like("p", user), false, TapRequest.Age.now()));
+        }
+
+        @Override
+        public Executor executor() {
+            return Runnable::run;
+        }
+
+        @Override
+        public void complete(TapResult result, Durability durability) {
+            answer.complete(result);
+        }
+
+        @Override
+        public void fail(String reason) {
+            answer.completeExceptionally(new IllegalStateException(reason));
+        }
+    }
+
+    @Test
+    void aTapThatStoodStillBeforeTheMailboxDoesNotPassTheFence() throws Exception {
+        Node eu = found("a");
+        Engine engine = (Engine) eu.taps();
+        like(eu, "p", users(UPPER, 1));
+        Unlike late = new Unlike(users(UPPER, 1).get(0));
+        // The engine has checked the first tap when it asks for the second one. Both enter the mailbox after that.
+        List<Unlike> taps = new AbstractList<>() {
+            @Override
+            public Unlike get(int index) {
+                if (index == 0) {
+                    return late;
+                }
+                eu.cell().change(TWO);
+                assertThatCode(engine::awaitFence).doesNotThrowAnyException();
+                return new Unlike(users(LOWER, 1).get(0));
+            }
+
+            @Override
+            public int size() {
+                return 2;
+            }
+        };
+
+        assertThat(engine.submit(taps)).isEqualTo(2);
+
+        assertThatThrownBy(late.answer::join).hasMessageContaining("another cell");
+        assertThat(engine.reads().columns(Subject.post("p")).count()).isOne();
+    }
+
+    @Test
+    void nobodyHearsOfADroppedLikeAsAnUnlike() throws Exception {
+        Node eu = found("a");
+        Engine engine = (Engine) eu.taps();
+        Unlike own = new Unlike(users(LOWER, 1).get(0));
+        Unlike foreign = new Unlike(users(UPPER, 1).get(0));
+        like(eu, "p", List.of(own.key().member(), foreign.key().member()));
+        eu.cell().change(TWO);
+        engine.awaitFence();
+        List<RegisterKey> told = new CopyOnWriteArrayList<>();
+        eu.reads().watch(new Reads.CountWatch() {
+            @Override
+            public void changed(Subject subject) {}
+
+            @Override
+            public void changed(RegisterKey key, boolean present) {
+                told.add(key);
+            }
+
+            @Override
+            public void changedAll() {}
+        });
+
+        engine.pastFence().submit(List.of(own, foreign));
+
+        TestCluster.await(List.of(own.answer, foreign.answer));
+        assertThat(engine.reads().columns(Subject.post("p")).count()).isZero();
+        assertThat(told).containsExactly(own.key());
+    }
+
+    @Test
+    void aLargePostIsCountedBeforeItsFirstReader() throws Exception {
+        Node eu = cluster.start(
+                cluster.config("eu").with("found", "true").with("cell", "a").with("spread", "2"));
+        like(eu, "large", users(LOWER, 1_300));
+        like(eu, "large", users(UPPER, 1_300));
+
+        eu.cell().change(TWO);
+
+        await().atMost(LIMIT).until(() -> eu.reads().publishedColumns(Subject.post("large")) != null);
+        assertThat(TestCluster.count(eu, "large")).isEqualTo(1_300);
+    }
+
+    @Test
+    void aCommitWhoseSyncFailedCountsWhenTheDiskWorksAgain() throws Exception {
+        Node eu = cluster.start(
+                cluster.config("eu").with("found", "true").with("cell", "a").with("store-retry", "100ms"));
+        Faults faults = eu.faults().orElseThrow();
+        List<String> users = users(LOWER, 2);
+        eu.cell().change(TWO);
+        like(eu, "p", users.subList(0, 1));
+        assertThat(TestCluster.count(eu, "p")).isOne();
+
+        // One tap keeps the disk busy. The next one is written meanwhile, and its sync fails.
+        faults.putDiskFault(new DiskFault(500, false));
+        CompletableFuture<TapResult> last = null;
+        for (RegisterKey key : List.of(RegisterKey.like("q", users.get(0)), RegisterKey.like("p", users.get(1)))) {
+            last = TestCluster.tap(eu, key.subject().id(), key.member(), true);
+            await().atMost(LIMIT)
+                    .until(() ->
+                            eu.reads().registers(List.of(key)).get(0).register().present());
+        }
+        faults.putDiskFault(new DiskFault(0, true));
+        await().atMost(LIMIT).until(last::isDone);
+        faults.putDiskFault(DiskFault.NONE);
+
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> like(eu, "p", users.subList(1, 2)));
+        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 2);
     }
 }

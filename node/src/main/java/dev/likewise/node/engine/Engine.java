@@ -177,6 +177,10 @@ public final class Engine implements Taps {
 
     /** From now on, takes only the taps of this range. Taps that were taken before still commit. Never blocks. */
     public void takeOnly(UserRange range) {
+        if (!range.equals(fence.range())) {
+            // Both halves of a cell have counted all likes so far. Their sum would be twice the trend.
+            heat.forgetLikes();
+        }
         fence.moveTo(range);
     }
 
@@ -580,7 +584,12 @@ public final class Engine implements Taps {
         @Override
         public void resumed() {
             counts.clearBefore(recovery.current().number());
-            sync.commitWatch().ifPresent(CommitWatch::reopened);
+            try {
+                sync.commitWatch().ifPresent(CommitWatch::reopened);
+            } catch (StoreException e) {
+                // The watch may lack a new map, so no tap must be taken. The next recovery calls it again.
+                recovery.current().fail(Generation.Cause.WRITE, e);
+            }
             sync.watch().changedAll();
             writers.forEach(Writer::wake);
         }

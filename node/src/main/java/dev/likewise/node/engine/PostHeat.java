@@ -46,7 +46,7 @@ final class PostHeat implements HotPosts {
     private final LongSupplier ticks;
     private final Deque<Slice> slices = new ArrayDeque<>();
     private final LongSupplier wallMicros;
-    private final long startedAt;
+    private volatile long startedAt;
 
     /** The likes of the last two minutes, by the number of their slice since 1970. */
     private final NavigableMap<Long, Map<String, int[]>> likes = new TreeMap<>();
@@ -150,6 +150,12 @@ final class PostHeat implements HotPosts {
                 }
             }
         }
+    }
+
+    /** Begins to count likes again, as after a start. */
+    synchronized void forgetLikes() {
+        likes.clear();
+        startedAt = ticks.getAsLong();
     }
 
     private static boolean isLikeOfPost(RegisterKey key) {

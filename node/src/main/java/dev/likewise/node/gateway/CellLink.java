@@ -96,6 +96,10 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
     /** Makes this the link of a new channel. */
     void attach(Channel connecting, HttpHeaders handshake) {
         channel = connecting;
+        if (whyEnded != null) {
+            connecting.close();
+            return;
+        }
         WebSocketClientProtocolConfig config = WebSocketClientProtocolConfig.newBuilder()
                 .webSocketUri(URI.create(url.replaceFirst("^http", "ws") + CellFrames.PATH))
                 .customHeaders(handshake)

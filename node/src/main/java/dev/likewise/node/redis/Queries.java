@@ -1,6 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
@@ -49,10 +50,7 @@ final class Queries {
                 case SMISMEMBER -> liked(command, reader);
                 case SCARD -> count(command.post(1), reader).orElseThrow(Queries::hidden);
                 case GET -> countText(command.post(1), reader);
-                case MGET ->
-                    IntStream.range(1, command.size())
-                            .mapToObj(i -> countText(command.post(i), reader))
-                            .toList();
+                case MGET -> countTexts(command, reader);
                 case SRANDMEMBER -> draw(command, caller, reader);
                 case SSCAN -> scan(command, caller, reader);
                 default -> throw new IllegalStateException("invariant broken: no query: " + command.verb());
@@ -73,6 +71,14 @@ final class Queries {
     private static Optional<Long> count(Subject post, LikeReader reader) {
         long count = reader.columns(post).count();
         return reader.isHidden(post.id(), null) ? Optional.empty() : Optional.of(count);
+    }
+
+    private static List<String> countTexts(Command command, LikeReader reader) {
+        List<String> posts = IntStream.range(1, command.size())
+                .mapToObj(i -> command.post(i).id())
+                .toList();
+        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
+        return posts.stream().map(post -> countText(Subject.post(post), reader)).toList();
     }
 
     /** {@code null} if the count is hidden. */

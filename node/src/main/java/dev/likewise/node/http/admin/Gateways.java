@@ -29,18 +29,12 @@ import dev.likewise.replication.proto.Calls;
 import dev.likewise.replication.proto.CellStatus;
 import dev.likewise.replication.proto.FollowCall;
 import dev.likewise.replication.proto.Followed;
-import dev.likewise.replication.proto.MembersCall;
 import dev.likewise.replication.proto.Push;
 import dev.likewise.replication.proto.Replies;
-import dev.likewise.replication.proto.RowsCall;
 import dev.likewise.replication.proto.SubjectPart;
-import dev.likewise.replication.store.MemberRow;
-import dev.likewise.replication.store.Receipt.ReceiptKey;
-import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.CellFrames;
-import dev.likewise.replication.wire.ReceiptEntries;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -60,19 +54,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
- * A node's end of its gateways' links: {@code GET /v1/admin/gateway}. It answers the calls of {@code cell.proto} from
- * {@link dev.likewise.node.api}, and pushes the parts of counts that a gateway follows. Safe for all threads.
+ * A node's end of its gateways' links: {@code GET /v1/admin/gateway}. It gives each call of {@code cell.proto}
+ * to a {@link GatewayCall}, and pushes the parts of counts that a gateway follows. Safe for all threads.
  */
 public final class Gateways implements CountWatch {
     private static final long STATUS_MILLIS = 250;
-
-    /** The most rows of a list, as in {@link Reads#members}. */
-    private static final int ROWS_MAX = 1_001;
 
     /** The most subjects that one piece of work on a read thread pushes. */
     private static final int PUSH_PARTS_MAX = 1_000;
@@ -99,6 +87,10 @@ public final class Gateways implements CountWatch {
     /** Takes links from now on. */
     public void serveWith(Forwarding publicPort) {
         forwarding = publicPort;
+    }
+
+    Forwarding forwarding() {
+        return forwarding;
     }
 
     /** The line of the admin port's table. */
@@ -136,7 +128,7 @@ public final class Gateways implements CountWatch {
      *
      * @return {@code null} if that needs the disk, and {@code mayBlock} is false
      */
-    private SubjectPart part(Reads reads, Subject subject, boolean mayBlock) {
+    SubjectPart part(Reads reads, Subject subject, boolean mayBlock) {
         SubjectPart.Builder part = SubjectPart.newBuilder()
                 .setSubject(CellFrames.name(subject))
                 .setNumber(lastPartNumber.incrementAndGet());
@@ -157,12 +149,8 @@ public final class Gateways implements CountWatch {
         return (mayBlock ? reads.registers(List.of(key)) : reads.registersInMemory(List.of(key))).get(0);
     }
 
-    private static UserRange rangeOf(Call call) {
-        return new UserRange(call.getFrom(), call.getTo());
-    }
-
     /** One gateway. All fields that are not concurrent belong to the socket's event loop. */
-    private final class Link implements WebSocket.Handler {
+    final class Link implements WebSocket.Handler {
         private final Queue<CallReply> replies = new ConcurrentLinkedQueue<>();
         private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean flushPlanned = new AtomicBoolean();
@@ -216,200 +204,26 @@ public final class Gateways implements CountWatch {
                 boolean late = System.nanoTime() - calls.getUntilNanos() > 0;
                 for (Call call : calls.getCallsList()) {
                     counters.calls().increment();
-                    Answer answer = new Answer(call);
-                    answer.guard(() -> answer.serve(late));
+                    GatewayCall one = new GatewayCall(Gateways.this, backend, services, this, call);
+                    one.guard(() -> one.serve(late));
                 }
             } catch (InvalidProtocolBufferException e) {
                 socket.close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA, "not a message of a gateway");
             }
         }
 
-        /** The answer to one call. */
-        private final class Answer implements Forwarding.Relay {
-            private final Call call;
-
-            Answer(Call call) {
-                this.call = call;
-            }
-
-            void serve(boolean late) {
-                try {
-                    switch (call.getCallCase()) {
-                        case TAP -> inTime(late).serveTap(call.getTap(), this);
-                        case WRITE -> inTime(late).serveWrite(call.getWrite(), this);
-                        case REQUEST -> request(late);
-                        case LOOK -> look();
-                        case MEMBERS -> fromDisk(() -> members(reads(), call.getMembers()));
-                        case ROWS -> fromDisk(() -> rows(reads(), call.getRows()));
-                        case RECEIPT -> fromDisk(this::receipt);
-                        case FOLLOW -> follow();
-                        case LEARN -> fromDisk(this::learn);
-                        case APPLIED ->
-                            send(CallReply.newBuilder()
-                                    .putAllApplied(backend.view().applied(Subject.post(call.getApplied()))));
-                        case HAS_LIKES -> fromDisk(() -> CallReply.newBuilder().setHasLikes(hasLikes()));
-                        case CALL_NOT_SET ->
-                            throw new ProblemException(ProblemType.NOT_READABLE, "this version does not know the call");
-                    }
-                } catch (IllegalArgumentException e) {
-                    throw new ProblemException(ProblemType.BAD_REQUEST, "the gateway's call: " + e.getMessage());
-                }
-            }
-
-            /** A late copy of a write could win over what the user has done since at another node. */
-            private Forwarding inTime(boolean late) {
-                if (late) {
-                    throw new ProblemException(ProblemType.NOT_WRITABLE, "the call was too long on its way")
-                            .retryAfter(1);
-                }
-                return forwarding;
-            }
-
-            private void request(boolean late) {
-                // Only for its checks: the route must see the range that the gateway expects.
-                reads();
-                inTime(late).serveRequest(call.getRequest(), this);
-            }
-
-            /** @throws ProblemException if this node cannot read the call's range now */
-            private Reads reads() {
-                backend.view().notReadable().ifPresent(why -> {
-                    throw new ProblemException(ProblemType.NOT_READABLE, why).retryAfter(1);
-                });
-                return backend.cell()
-                        .reads(rangeOf(call))
-                        .orElseThrow(() -> new ProblemException(
-                                ProblemType.MISDIRECTED, "this node does not have the users " + rangeOf(call)));
-            }
-
-            private void fromDisk(Supplier<CallReply.Builder> read) {
-                services.pool().run(this, () -> send(read.get()));
-            }
-
-            /** Tries a read on this thread, and again on a read thread if it returns {@code null}. */
-            private void fromMemoryFirst(Function<Boolean, CallReply.Builder> read) {
-                CallReply.Builder reply = read.apply(false);
-                if (reply == null) {
-                    fromDisk(() -> read.apply(true));
-                } else {
-                    send(reply);
-                }
-            }
-
-            private void look() {
-                List<RegisterKey> keys = call.getLook().getKeysList().stream()
-                        .map(CellFrames::key)
-                        .toList();
-                List<Subject> subjects = call.getLook().getSubjectsList().stream()
-                        .map(CellFrames::subject)
-                        .toList();
-                counters.parts().add(subjects.size());
-                fromMemoryFirst(mayBlock -> {
-                    Reads reads = reads();
-                    // Registers before columns, so that a user who sees a like also sees it counted.
-                    CallReply.Builder reply = CallReply.newBuilder();
-                    for (StoredRegister stored : mayBlock ? reads.registers(keys) : reads.registersInMemory(keys)) {
-                        if (stored == null) {
-                            return null;
-                        }
-                        reply.addRegisters(CellFrames.bytes(stored.register()));
-                    }
-                    return withParts(reply, reads, subjects, mayBlock);
-                });
-            }
-
-            private CallReply.Builder withParts(
-                    CallReply.Builder reply, Reads reads, List<Subject> subjects, boolean mayBlock) {
-                for (Subject subject : subjects) {
-                    SubjectPart part = part(reads, subject, mayBlock);
-                    if (part == null) {
-                        return null;
-                    }
-                    reply.addParts(part);
-                }
-                return reply;
-            }
-
-            private CallReply.Builder receipt() {
-                // Only for its checks: a node that lacks the user lacks the user's receipts.
-                reads();
-                CallReply.Builder reply = CallReply.newBuilder();
-                ReceiptKey key = new ReceiptKey(
-                        call.getReceipt().getKeyHigh(), call.getReceipt().getKeyLow());
-                backend.receipts()
-                        .find(call.getReceipt().getUser(), key)
-                        .ifPresent(found -> reply.setReceipt(ReceiptEntries.entry(found)));
-                return reply;
-            }
-
-            private CallReply.Builder learn() {
-                try {
-                    backend.cell().learn(CellFrames.map(call.getLearn()));
-                    return CallReply.newBuilder();
-                } catch (IllegalArgumentException e) {
-                    throw new ProblemException(ProblemType.CONFLICT, e.getMessage());
-                }
-            }
-
-            private void follow() {
-                if (call.getFollow().getTopicsList().stream().anyMatch(Followed::getWanted)) {
-                    // Only for its checks. A gateway can always end what it follows.
-                    reads();
-                }
-                followedRange = rangeOf(call);
-                Link.this.follow(call.getFollow());
-                send(CallReply.newBuilder());
-            }
-
-            @Override
-            public Executor executor() {
-                return socket.loop();
-            }
-
-            /** Adds the part that a write has changed. The write is done, so its reply leaves without it if it must. */
-            @Override
-            public void reply(CallReply.Builder reply) {
-                Optional<Reads> reads = backend.cell().reads(rangeOf(call));
-                if (reads.isEmpty() || !(call.hasTap() || call.hasWrite())) {
-                    send(reply);
-                    return;
-                }
-                List<Subject> written = List.of(
-                        call.hasTap()
-                                ? Subject.post(call.getTap().getTap().getPost())
-                                : CellFrames.key(call.getWrite().getKey()).subject());
-                if (!sendWithParts(reply, reads.get(), written, false)
-                        && !services.pool().offer(() -> sendWithParts(reply, reads.get(), written, true))) {
-                    send(reply);
-                }
-            }
-
-            /** Returns false if that needs the disk, and sends nothing then. */
-            private boolean sendWithParts(
-                    CallReply.Builder reply, Reads reads, List<Subject> written, boolean mayBlock) {
-                try {
-                    if (withParts(reply, reads, written, mayBlock) == null) {
-                        return false;
-                    }
-                } catch (StoreException e) {
-                    reply.clearParts();
-                }
-                send(reply);
-                return true;
-            }
-
-            @Override
-            public void refuse(ProblemException problem) {
-                send(CallReply.newBuilder().setProblem(problem.toForward()));
-            }
-
-            private void send(CallReply.Builder reply) {
-                replies.add(reply.setId(call.getId()).build());
-                planFlush();
-            }
+        Executor loop() {
+            return socket.loop();
         }
 
-        private void follow(FollowCall call) {
+        /** Any thread. */
+        void send(CallReply reply) {
+            replies.add(reply);
+            planFlush();
+        }
+
+        void follow(UserRange range, FollowCall call) {
+            followedRange = range;
             if (call.getReset()) {
                 followNothing();
             }
@@ -625,34 +439,5 @@ public final class Gateways implements CountWatch {
             dueLikes.clear();
             counters.links().decrement();
         }
-    }
-
-    private static CallReply.Builder members(Reads reads, MembersCall call) {
-        Subject subject = CellFrames.subject(call.getSubject());
-        int max = Math.min(ROWS_MAX, Math.max(1, call.getMax()));
-        CallReply.Builder reply = CallReply.newBuilder();
-        for (PresentMember found : call.getBackwards()
-                ? reads.membersBefore(subject, call.getAfter(), max)
-                : reads.members(subject, call.getAfter(), max)) {
-            reply.addMembers(found.member()).addRegisters(CellFrames.bytes(found.register()));
-        }
-        return reply;
-    }
-
-    private static CallReply.Builder rows(Reads reads, RowsCall call) {
-        Optional<MemberRow> after =
-                call.hasAfter() ? Optional.of(CellFrames.row(call.getMember(), call.getAfter())) : Optional.empty();
-        CallReply.Builder reply = CallReply.newBuilder();
-        reads.rowsOf(call.getMember(), call.getRelation(), after, Math.min(ROWS_MAX, Math.max(1, call.getMax())))
-                .forEach(row -> reply.addRows(CellFrames.row(row)));
-        return reply;
-    }
-
-    /** Likes have the first relation, so they come first in each shard. Blocks. */
-    private boolean hasLikes() {
-        return IntStream.range(0, backend.view().placement().shards())
-                .mapToObj(shard -> backend.reads().registersOf(shard, Optional.empty(), 1))
-                .anyMatch(first ->
-                        !first.isEmpty() && first.get(0).key().subject().relation() == Relation.LIKE);
     }
 }

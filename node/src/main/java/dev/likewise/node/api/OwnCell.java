@@ -18,6 +18,9 @@ public interface OwnCell {
     /** Whether this node also has registers of other users, because its cell divides. Its columns count those too. */
     boolean isDividing();
 
+    /** Whether this node has any register beside those of the map. Blocks. */
+    boolean hasData();
+
     /**
      * Merges a map that a gateway has heard of into the own one, durably. Blocks.
      *

@@ -182,7 +182,8 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
     }
 
     /** Likes have the lowest relation, so the first register of a shard is a like if it has one. */
-    private boolean hasData() {
+    @Override
+    public boolean hasData() {
         return IntStream.range(0, placement.shards())
                 .mapToObj(shard -> engine.reads().registersOf(shard, Optional.empty(), 1))
                 .anyMatch(first ->

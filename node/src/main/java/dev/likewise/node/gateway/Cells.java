@@ -182,8 +182,8 @@ final class Cells implements CellLink.Listener, AutoCloseable {
         Set<String> used = ConcurrentHashMap.newKeySet();
         List<CompletableFuture<Void>> asked = new ArrayList<>();
         nodes.forEach((cell, link) ->
-                asked.add(link.call(Call.newBuilder().setHasLikes(true)).thenAccept(reply -> {
-                    if (reply.getHasLikes()) {
+                asked.add(link.call(Call.newBuilder().setHasData(true)).thenAccept(reply -> {
+                    if (reply.getHasData()) {
                         used.add(cell);
                     }
                 })));
@@ -193,7 +193,7 @@ final class Cells implements CellLink.Listener, AutoCloseable {
                         throw new ProblemException(
                                 ProblemType.CONFLICT,
                                 "cell " + new TreeSet<>(used).first()
-                                        + " has likes already, so the gateway cannot share out the"
+                                        + " has data already, so the gateway cannot share out the"
                                         + " users. Give the gateway only this cell, and divide it with 'likewise cells divide'");
                     }
                     // One cell is enough: its status brings the map back, and the others are taught then.

@@ -231,7 +231,7 @@ class GatewayTest {
 
         await().atMost(LIMIT)
                 .untilAsserted(
-                        () -> assertThat(gateway.view().notReady().orElse("")).contains("cell b has likes already"));
+                        () -> assertThat(gateway.view().notReady().orElse("")).contains("cell b has data already"));
         assertThat(like(gateway, "p", "ann").status()).isEqualTo(503);
         assertThat(a.cell().map().entries()).isEmpty();
 

@@ -31,6 +31,11 @@ final class FakeCell implements OwnCell {
     }
 
     @Override
+    public boolean hasData() {
+        return false;
+    }
+
+    @Override
     public boolean isDividing() {
         return false;
     }

@@ -1,7 +1,6 @@
 package dev.likewise.node.http.admin;
 
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads;
@@ -28,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** One call of a gateway, from its arrival to its reply. It begins on the link's event loop, and never blocks it. */
 final class GatewayCall implements Forwarding.Relay {
@@ -64,7 +62,9 @@ final class GatewayCall implements Forwarding.Relay {
                 case LEARN -> fromDisk(this::learn);
                 case APPLIED ->
                     send(CallReply.newBuilder().putAllApplied(backend.view().applied(Subject.post(call.getApplied()))));
-                case HAS_LIKES -> fromDisk(() -> CallReply.newBuilder().setHasLikes(hasLikes()));
+                case HAS_DATA ->
+                    fromDisk(() ->
+                            CallReply.newBuilder().setHasData(backend.cell().hasData()));
                 case CALL_NOT_SET ->
                     throw new ProblemException(ProblemType.NOT_READABLE, "this version does not know the call");
             }
@@ -243,13 +243,5 @@ final class GatewayCall implements Forwarding.Relay {
         reads.rowsOf(call.getMember(), call.getRelation(), after, Math.min(ROWS_MAX, Math.max(1, call.getMax())))
                 .forEach(row -> reply.addRows(CellFrames.row(row)));
         return reply;
-    }
-
-    /** Likes have the first relation, so they come first in each shard. Blocks. */
-    private boolean hasLikes() {
-        return IntStream.range(0, backend.view().placement().shards())
-                .mapToObj(shard -> backend.reads().registersOf(shard, Optional.empty(), 1))
-                .anyMatch(first ->
-                        !first.isEmpty() && first.get(0).key().subject().relation() == Relation.LIKE);
     }
 }

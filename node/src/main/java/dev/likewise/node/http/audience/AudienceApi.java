@@ -2,13 +2,10 @@ package dev.likewise.node.http.audience;
 
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.Trend;
-import dev.likewise.node.api.HotPosts.Trends;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.audience.WaitingViews.View;
 import dev.likewise.node.http.likes.Answers;
-import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.limit.RateLimits;
@@ -34,10 +31,8 @@ import java.util.function.ObjIntConsumer;
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
 public final class AudienceApi implements AutoCloseable {
     private static final String VIEWS_SCOPE = "views:write";
-    private static final String TRENDING_SCOPE = "trending:read";
     private static final Set<String> FIELDS = Set.of("post", "viewer");
     private static final int LINES_MAX = 10_000;
-    private static final int POSTS_DEFAULT = 10;
     private static final int USUAL_BYTES = 1_024;
 
     private final Services services;
@@ -60,9 +55,13 @@ public final class AudienceApi implements AutoCloseable {
     /** The routes of the public port. */
     public List<RouteSpec> routes() {
         return List.of(
-                LikesApi.onceJoined(
-                        services.view(), RouteSpec.changeWithLines(HttpMethod.POST, "/v1/views", new ViewsRoute())),
-                LikesApi.onceJoined(services.view(), RouteSpec.get("/v1/trending", this::trending)));
+                LikesApi.onceJoined(services.view(), views(new ViewsRoute())),
+                LikesApi.onceJoined(services.view(), TrendingRoute.spec(services, settings, hot::trends)));
+    }
+
+    /** The line of {@code POST /v1/views} in a routing table. */
+    public static RouteSpec views(Route route) {
+        return RouteSpec.changeWithLines(HttpMethod.POST, "/v1/views", route);
     }
 
     /** Begins to write views at the interval. */
@@ -70,9 +69,20 @@ public final class AudienceApi implements AutoCloseable {
         waiting.start();
     }
 
-    /** About how many people have seen a post, without the views that still wait in memory. Blocks for the disk. */
-    public long viewers(String post) {
-        return stored.estimate(post);
+    /** About how many people have seen each post, without the views that still wait in memory. Blocks for the disk. */
+    public long[] viewers(List<String> posts) {
+        return posts.stream().mapToLong(post -> stored.union(post).estimate()).toArray();
+    }
+
+    /** The viewers of a post in this cell, for {@link #viewersOf}. Blocks for the disk. */
+    public byte[] sketch(String post) {
+        return stored.union(post).toBytes();
+    }
+
+    /** About how many people are in the sketches of all cells. A person who is in several counts once. */
+    public static long viewersOf(List<byte[]> sketches) {
+        return ViewerSketch.union(sketches.stream().map(ViewerSketch::fromBytes).toList())
+                .estimate();
     }
 
     /** Takes no more views, and writes those that wait. Call it while the writers run. Blocks up to the limit. */
@@ -83,43 +93,6 @@ public final class AudienceApi implements AutoCloseable {
     @Override
     public void close() {
         waiting.close();
-    }
-
-    /** {@code GET /v1/trending}. A post with a hidden count is left out, because its place would tell the count. */
-    private void trending(Request request, Responder responder) {
-        if (!settings.isTrendingPublic()) {
-            services.credentials().requireScope(request, TRENDING_SCOPE);
-        }
-        int limit = Cursor.limit(request, POSTS_DEFAULT, HotPosts.POSTS_MAX);
-        String user = request.caller().user();
-        services.respondFromDisk(responder, () -> {
-            Trends trends = hot.trends();
-            List<Trend> shown = trends.posts().stream()
-                    .filter(trend -> !services.reader().isHidden(trend.post(), null))
-                    .limit(limit)
-                    .toList();
-            JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"posts\":[");
-            for (int i = 0; i < shown.size(); i++) {
-                append(i == 0 ? json : json.raw(','), shown.get(i), user);
-            }
-            json.plain("],\"until\":").string(Answers.rfc3339(trends.until()));
-            json.plain(",\"complete\":").bool(trends.complete());
-            Answers.freshness(json, services.view().freshness()).raw('}');
-            return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, json);
-        });
-    }
-
-    private void append(JsonBytes json, Trend trend, String user) {
-        json.plain("{\"post\":").string(trend.post());
-        if (user != null && services.reader().isHidden(trend.post(), user)) {
-            // This user wants to see no counts.
-            json.plain(",\"hidden\":true}");
-        } else {
-            json.plain(",\"likes_per_minute\":").number(trend.likes());
-            json.plain(",\"change\":")
-                    .plain(Long.toString(trend.likes() - trend.likesBefore()))
-                    .raw('}');
-        }
     }
 
     /**

@@ -82,15 +82,13 @@ final class StoredSketches {
         this.counters = counters;
     }
 
-    /** The number of a post's viewers. Nodes with the same registers say the same number. */
-    long estimate(String post) {
+    /** All viewers of a post. Nodes with the same registers estimate the same number. */
+    ViewerSketch union(String post) {
         BiPredicate<RegisterKey, HybridTimestamp> forgotten = Erasure.forgotten(reads);
         return ViewerSketch.union(held(post).stream()
-                        .filter(held ->
-                                !forgotten.test(held.key(), held.register().since()))
-                        .map(Held::sketch)
-                        .toList())
-                .estimate();
+                .filter(held -> !forgotten.test(held.key(), held.register().since()))
+                .map(Held::sketch)
+                .toList());
     }
 
     /**

@@ -52,6 +52,15 @@ final class ViewerSketch {
         }
     }
 
+    /** Reads what a node's {@link #toBytes} wrote. */
+    static ViewerSketch fromBytes(byte[] bytes) {
+        return new ViewerSketch(HllSketch.heapify(bytes));
+    }
+
+    byte[] toBytes() {
+        return hll.toCompactByteArray();
+    }
+
     /** All viewers of these sketches. */
     static ViewerSketch union(Collection<ViewerSketch> sketches) {
         if (sketches.size() == 1) {
@@ -97,7 +106,7 @@ final class ViewerSketch {
 
     /** The body for a register; empty if it is too large. Only ids that were chosen for their hashes can do that. */
     Optional<Body> body() {
-        byte[] bytes = hll.toCompactByteArray();
+        byte[] bytes = toBytes();
         return bytes.length > Body.BYTES_MAX ? Optional.empty() : Optional.of(Body.of(Body.UNRANKED, bytes));
     }
 

@@ -96,9 +96,17 @@ public final class CommentsApi implements AutoCloseable {
                 .toList();
     }
 
-    /** Writes the comments of a post in a feed. */
+    /** The comments of posts in a feed. */
     public LikesApi.Previews previews() {
-        return pages::preview;
+        return (posts, user, session) -> posts.stream()
+                .map(post -> pages.preview(new Discussion(services.reader(), post, user, session)))
+                .toList();
+    }
+
+    /** One of the {@link #previews}, for the caller of a gateway's request. Blocks for the disk. */
+    public byte[] preview(Request request, String post) {
+        return pages.preview(
+                discussion(services, request, post, request.caller().user()));
     }
 
     /** Starts the thread of the rankings. The caller must report each change of a count to the returned watch. */
@@ -114,12 +122,11 @@ public final class CommentsApi implements AutoCloseable {
 
     /** The discussion under the post of a request. */
     static Discussion discussion(Services services, Request request, String viewer) {
-        return new Discussion(
-                services.reader(),
-                request.pathId("post"),
-                viewer,
-                SessionToken.of(request, viewer),
-                request.hidesCounts());
+        return discussion(services, request, request.pathId("post"), viewer);
+    }
+
+    private static Discussion discussion(Services services, Request request, String post, String viewer) {
+        return new Discussion(services.reader(), post, viewer, SessionToken.of(request, viewer), request.hidesCounts());
     }
 
     /** The id of the comment in a request's path. */

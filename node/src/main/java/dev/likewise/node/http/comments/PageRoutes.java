@@ -4,7 +4,6 @@ import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.NodeView.Freshness;
-import dev.likewise.node.api.Session;
 import dev.likewise.node.http.comments.Discussion.Page;
 import dev.likewise.node.http.comments.Discussion.Row;
 import dev.likewise.node.http.comments.Rankings.Entry;
@@ -245,8 +244,9 @@ final class PageRoutes {
     }
 
     /** The members for {@code with=comments}. Once a post has its prepared list, this needs no scan. Blocks. */
-    void preview(JsonBytes json, String post, String user, Session session) {
-        Discussion discussion = new Discussion(services.reader(), post, user, session);
+    byte[] preview(Discussion discussion) {
+        String post = discussion.post();
+        JsonBytes json = new JsonBytes(USUAL_BYTES_A_COMMENT * COMMENTS_IN_A_FEED);
         Subject subject = Subject.comments(post);
         long count = discussion.count(subject);
         int wanted = (int) Math.min(count, COMMENTS_IN_A_FEED);
@@ -262,7 +262,10 @@ final class PageRoutes {
                     .map(PresentMember::member);
             fill(page, wanted, discussion, newest, PageRoutes::isVisible);
         }
-        discussion.write(
-                json.plain(",\"comment_count\":").number(count).plain(",\"comments\":"), List.copyOf(page.values()));
+        return discussion
+                .write(
+                        json.plain(",\"comment_count\":").number(count).plain(",\"comments\":"),
+                        List.copyOf(page.values()))
+                .toBytes();
     }
 }

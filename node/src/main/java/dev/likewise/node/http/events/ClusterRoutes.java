@@ -9,6 +9,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.http.events.FeedQuery.Of;
 import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -26,21 +27,18 @@ import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.FeedEvent.Place;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,39 +47,16 @@ import java.util.stream.Stream;
  * begins (ADR 0035). The node keeps nothing between two requests, and each cursor is valid at every node.
  */
 public final class ClusterRoutes {
-    private static final String AFTER = EventCursors.AFTER;
-    private static final String NOT_BEFORE = "not_before";
-    private static final String CELL = "cell";
+    private static final String AFTER = FeedQuery.AFTER;
     private static final String CHANGES = "changes";
-    private static final String BEHIND = "Likewise-Behind-Cursor";
-    private static final String REPLICAS = "Likewise-Replicas";
-    private static final int LIMIT_MAX = 5_000;
     private static final int RETRY_SECONDS = 1;
-
-    /** What a consumer reads. */
-    private enum Of {
-        LIKES(EventsRoute.SCOPE),
-        COUNTS(EventsRoute.SCOPE),
-        /** Has the texts of comments, and what users keep to themselves. */
-        EVERYTHING("events:everything");
-
-        private final String scope;
-
-        Of(String scope) {
-            this.scope = scope;
-        }
-
-        boolean has(Subject subject) {
-            return (this == EVERYTHING && subject.relation() != Relation.CELLS) || subject.isLikesOfPost();
-        }
-    }
 
     private final EventLog log;
     private final Services services;
     private final Cursor cursors;
     private final int shards;
 
-    private ClusterRoutes(EventLog log, Services services) {
+    public ClusterRoutes(EventLog log, Services services) {
         this.log = log;
         this.services = services;
         this.cursors = new Cursor(services.view().cluster());
@@ -89,49 +64,59 @@ public final class ClusterRoutes {
     }
 
     /** The lines of the routing table. */
-    public static List<RouteSpec> specs(EventLog log, Services services) {
-        ClusterRoutes routes = new ClusterRoutes(log, services);
+    public List<RouteSpec> specs() {
         return Stream.of(
-                        RouteSpec.get("/v1/changes", Media.NDJSON, routes::changes),
-                        RouteSpec.get("/v1/export", Media.NDJSON, routes::export))
+                        RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, this::changes),
+                        RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export))
                 .map(spec -> LikesApi.onceJoined(services.view(), spec))
                 .toList();
     }
 
     private void changes(Request request, Responder responder) {
-        Of of = of(request, AFTER);
-        int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
-        String text = request.query().text(AFTER);
+        FeedQuery query = FeedQuery.of(request);
+        String text = query.after().orElse(FeedQuery.START);
         // Empty stands for the end, which only the read knows.
-        Optional<ClusterPosition> after = switch (text == null ? "0" : text) {
-            case "0" -> Optional.of(ClusterPosition.START);
-            case "end" -> Optional.empty();
-            default ->
-                Optional.of(position(text)
-                        .orElseThrow(() -> unknown(
-                                AFTER, "the Likewise-Cursor of the changes or of an export's last page, 0, or end")));
+        Optional<ClusterPosition> after = switch (text) {
+            case FeedQuery.START -> Optional.of(ClusterPosition.START);
+            case FeedQuery.END -> Optional.empty();
+            default -> Optional.of(position(text).orElseThrow(() -> FeedQuery.noCursorOfChanges(AFTER)));
         };
-        services.credentials().requireScope(request, of.scope);
+        services.credentials().requireScope(request, query.of().scope());
         requireCell(request);
         services.respondFromDisk(
-                responder, () -> read(reader -> changes(reader, of, after.orElseGet(reader::end), limit)));
+                responder,
+                () -> read(reader -> changes(reader, query.of(), after.orElseGet(reader::end), query.limit())));
     }
 
-    private Response read(Function<ClusterReader, Response> reading) {
+    private <T> T read(Function<ClusterReader, T> reading) {
         try {
             return log.readCluster(reading);
         } catch (GoneException e) {
-            throw new ProblemException(
-                    ProblemType.EVENTS_GONE,
-                    "after: " + e.getMessage() + "; ask another node, or begin again with GET /v1/export");
+            throw FeedQuery.gone(e.getMessage());
         }
+    }
+
+    /**
+     * Runs a read whose result must have all changes before a cursor. Blocks.
+     *
+     * @param cursor of the changes or of an export of counts
+     * @throws ProblemException 503 if this node lacks some of these changes
+     */
+    public <T> T readNotBefore(String cursor, Supplier<T> reading) {
+        ClusterPosition position = position(cursor)
+                .or(() -> place(Of.COUNTS, cursor).map(ExportPlace::changes))
+                .orElseThrow(() -> FeedQuery.noCursorOfChanges(AFTER));
+        return read(reader -> {
+            requireNotBehind(reader, position);
+            return reading.get();
+        });
     }
 
     private Response changes(ClusterReader reader, Of of, ClusterPosition after, int limit) {
         ClusterReader.Page page = reader.page(after, limit);
         if (of == Of.COUNTS) {
             // The counts lack the records that this node lacks. So the consumer must meet these records again.
-            return lines(counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more());
+            return FeedQuery.page(counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more());
         }
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>(page.writes().size());
@@ -142,8 +127,8 @@ public final class ClusterRoutes {
                 changes.add(change(id, place.shard(), write.key(), write.register(), authors));
             }
         }
-        Response lines = lines(Change.encode(changes), cursor(page.next()), page.more());
-        return after.isAheadOf(reader.end()) ? lines.with(BEHIND, "true") : lines;
+        Response lines = FeedQuery.page(Change.encode(changes), cursor(page.next()), page.more());
+        return after.isAheadOf(reader.end()) ? lines.with(FeedQuery.BEHIND, "true") : lines;
     }
 
     /** A cell that has divided drops the other half's likes. To a consumer that would look like unlikes. */
@@ -157,7 +142,7 @@ public final class ClusterRoutes {
      */
     private void requireCell(Request request) {
         OwnCell cell = services.taps().cell();
-        String named = request.query().text(CELL);
+        String named = request.query().text(FeedQuery.CELL);
         boolean fits = named == null ? request.isForwarded() || cell.range().isAll() : named.equals(cell.name());
         if (!fits) {
             throw TapService.misdirected(
@@ -168,29 +153,23 @@ public final class ClusterRoutes {
     }
 
     private void export(Request request, Responder responder) {
-        Of of = of(request, AFTER, NOT_BEFORE);
-        int limit = Cursor.limit(request, LIMIT_MAX, LIMIT_MAX);
-        Optional<ExportPlace> after = Optional.ofNullable(request.query().text(AFTER))
-                .map(
-                        text -> open(exportOf(of), text, bytes -> ExportPlace.readFrom(bytes, shards))
-                                .filter(place -> place.isWithin(of))
-                                .orElseThrow(
-                                        () -> unknown(
-                                                AFTER,
-                                                "the Likewise-Cursor of the page before, or none; the cursor of the last page is for /v1/changes")));
-        Optional<ClusterPosition> notBefore = Optional.ofNullable(
-                        request.query().text(NOT_BEFORE))
-                .map(text ->
-                        position(text).orElseThrow(() -> unknown(NOT_BEFORE, "a cursor for /v1/changes, or none")));
-        services.credentials().requireScope(request, of.scope);
+        FeedQuery query = FeedQuery.of(request);
+        Optional<ExportPlace> after =
+                query.after().map(text -> place(query.of(), text).orElseThrow(FeedQuery::noCursorOfExport));
+        Optional<ClusterPosition> notBefore = query.notBefore()
+                .map(text -> position(text).orElseThrow(() -> FeedQuery.noCursorOfChanges(FeedQuery.NOT_BEFORE)));
+        services.credentials().requireScope(request, query.of().scope());
         requireCell(request);
-        services.pool()
-                .runBulk(
-                        responder,
-                        () -> responder.respond(read(reader -> {
-                            notBefore.ifPresent(position -> requireNotBehind(reader, position));
-                            return export(reader, of, after, limit);
-                        })));
+        Function<ClusterReader, Response> page = reader -> {
+            notBefore.ifPresent(position -> requireNotBehind(reader, position));
+            return export(reader, query.of(), after, query.limit());
+        };
+        services.pool().runBulk(responder, () -> responder.respond(read(page)));
+    }
+
+    private Optional<ExportPlace> place(Of of, String cursor) {
+        return open(exportOf(of), cursor, bytes -> ExportPlace.readFrom(bytes, shards))
+                .filter(place -> place.isWithin(of));
     }
 
     private static void requireNotBehind(ClusterReader reader, ClusterPosition position) {
@@ -250,8 +229,8 @@ public final class ClusterRoutes {
 
     private Response exportPage(byte[] body, Of of, ExportPlace next) {
         boolean more = next.shard() < shards;
-        return lines(body, more ? cursors.encode(exportOf(of), next.toBytes()) : cursor(next.changes()), more)
-                .with(REPLICAS, replicas());
+        return FeedQuery.page(body, more ? cursors.encode(exportOf(of), next.toBytes()) : cursor(next.changes()), more)
+                .with(FeedQuery.REPLICAS, replicas());
     }
 
     /** Short hashes, because the list grows with each retired replica, and proxies limit headers. */
@@ -275,31 +254,10 @@ public final class ClusterRoutes {
         JsonBytes json = new JsonBytes(64 * subjects.size());
         for (Subject subject : subjects) {
             if (Of.COUNTS.has(subject)) {
-                json.plain("{\"post\":").string(subject.id());
-                json.plain(",\"count\":" + services.reader().storedCount(subject) + "}\n");
+                FeedQuery.count(json, subject.id(), services.reader().storedCount(subject));
             }
         }
         return json.toBytes();
-    }
-
-    private static Response lines(byte[] body, String cursor, boolean more) {
-        return Response.of(HttpResponseStatus.OK, EventsRoute.LINES, body)
-                .with(EventCursors.HEADER, cursor)
-                .with(EventsRoute.MORE, Boolean.toString(more));
-    }
-
-    private static Of of(Request request, String... cursors) {
-        // A misspelt parameter would begin at the start, or give other lines.
-        Set<String> known = new HashSet<>(List.of("of", "limit", CELL, "user"));
-        known.addAll(List.of(cursors));
-        request.query().requireOnly(known, "expected: of, " + String.join(", ", cursors) + ", limit, cell");
-        String word = request.query().text("of");
-        for (Of of : Of.values()) {
-            if (word == null || word.equals(of.name().toLowerCase(Locale.ROOT))) {
-                return of;
-            }
-        }
-        throw ProblemException.field("of", "of: unknown (expected: likes, counts or everything)");
     }
 
     private String cursor(ClusterPosition position) {
@@ -316,11 +274,6 @@ public final class ClusterRoutes {
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             return Optional.empty();
         }
-    }
-
-    private static ProblemException unknown(String parameter, String expected) {
-        return ProblemException.field(
-                parameter, parameter + ": not a cursor of this route and cluster (expected: " + expected + ")");
     }
 
     /**

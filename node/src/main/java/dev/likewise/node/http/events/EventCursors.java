@@ -7,7 +7,6 @@ import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.replication.feed.FeedPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,17 +23,7 @@ import java.util.TreeSet;
  * table reveals its owner. Safe for all threads.
  */
 final class EventCursors {
-    /** The query parameter that says where to begin. */
-    static final String AFTER = "after";
-
-    /** Before the first event that this replica ever had. */
-    private static final String START = "0";
-
-    /** After the newest event. */
-    private static final String END = "end";
-
-    /** The response header with the next cursor. */
-    static final String HEADER = "Likewise-Cursor";
+    private static final String AFTER = FeedQuery.AFTER;
 
     private final EventLog log;
     private final NodeView view;
@@ -74,10 +63,10 @@ final class EventCursors {
         if (text == null || text.isEmpty()) {
             return oldest();
         }
-        if (text.equals(START)) {
+        if (text.equals(FeedQuery.START)) {
             return EventCursor.at(FeedPosition.start(view.placement().shards()));
         }
-        if (text.equals(END)) {
+        if (text.equals(FeedQuery.END)) {
             return EventCursor.at(log.end()).telling(log.retired());
         }
         EventCursor cursor =
@@ -149,12 +138,8 @@ final class EventCursors {
      * @param next the position before the oldest kept event that the client has not seen
      */
     ProblemException gone(String why, EventCursor next) {
-        String oldest = text(next);
-        return new ProblemException(
-                        ProblemType.EVENTS_GONE,
-                        why + "; go on after the oldest that is kept, and read the counts that you keep again")
-                .saying("oldest", oldest)
-                .with(HEADER, oldest);
+        return EventsRoute.gone(
+                why + "; go on after the oldest that is kept, and read the counts that you keep again", text(next));
     }
 
     private static ProblemException unknown() {

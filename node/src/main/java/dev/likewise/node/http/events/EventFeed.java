@@ -7,6 +7,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.events.EventCursors.EventCursor;
+import dev.likewise.node.http.events.EventPage.Line;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.likes.Reactions;
@@ -66,9 +67,18 @@ final class EventFeed {
         this.topics = topics;
     }
 
-    /** Whether there may be events after a cursor. Never blocks. */
-    boolean hasNewAfter(EventCursor cursor) {
-        return cursor.log().isBefore(log.end()) || isUntold(cursor);
+    /** See {@link EventPage.Source#first}. */
+    EventPage first(String after, int limit) {
+        EventCursor cursor = cursors.read(after);
+        try {
+            return page(cursor, limit);
+        } catch (ProblemException e) {
+            if (after == null || after.isEmpty()) {
+                // The oldest event was trimmed a moment ago.
+                return page(cursors.oldest(), limit);
+            }
+            throw e;
+        }
     }
 
     /** Whether a retirement is unreported. A replica never reports its own: it starts over. */
@@ -83,9 +93,9 @@ final class EventFeed {
      * @param limit the most events, at least 1
      * @throws ProblemException 410 if the first of them are no longer kept
      */
-    EventPage page(EventCursor after, int limit) {
+    private EventPage page(EventCursor after, int limit) {
         FeedPage page = read(after, limit);
-        List<EventLine> lines = new ArrayList<>(page.entries().size());
+        List<Line> lines = new ArrayList<>(page.entries().size());
         Map<Subject, Optional<String>> posts = new HashMap<>();
         Map<String, Optional<String>> authors = new HashMap<>();
         for (FeedPage.Entry entry : page.entries()) {
@@ -97,7 +107,7 @@ final class EventFeed {
         EventCursor next = after.with(page.next());
         // A consumer reads its counts again after a retirement. So retirements follow all events in those counts.
         return page.more() || !isUntold(next)
-                ? new EventPage(lines, next, page.more())
+                ? new Page(this, lines, next, page.more())
                 : withRetired(lines, next, limit);
     }
 
@@ -117,23 +127,23 @@ final class EventFeed {
         }
     }
 
-    private EventPage withRetired(List<EventLine> lines, EventCursor next, int limit) {
+    private EventPage withRetired(List<Line> lines, EventCursor next, int limit) {
         EventCursor at = next;
         for (ReplicaId retired : log.retired()) {
             if (!at.isTold(retired)) {
                 if (lines.size() == limit) {
-                    return new EventPage(lines, at, true);
+                    return new Page(this, lines, at, true);
                 }
                 at = at.telling(List.of(retired));
                 String cursor = cursors.text(at);
                 lines.add(retiredLine(cursor, retired));
             }
         }
-        return new EventPage(lines, at, false);
+        return new Page(this, lines, at, false);
     }
 
     /** The event for a change of this replica's credit. */
-    private EventLine line(String cursor, FeedEvent event, Optional<String> post, Optional<String> author) {
+    private Line line(String cursor, FeedEvent event, Optional<String> post, Optional<String> author) {
         String type = event.type().name().toLowerCase(Locale.ROOT);
         JsonBytes json = begin(cursor, event.place().id(view.self()), type);
         json.raw(POST);
@@ -153,7 +163,7 @@ final class EventFeed {
         author.ifPresent(name -> json.raw(AUTHOR).string(name));
         json.raw(AT).plain(Answers.rfc3339(event.stamp().time()));
         json.raw(VERSION).plain(event.stamp().toString());
-        return new EventLine(cursor, type, end(json.raw(REGION), view.self()));
+        return new Line(cursor, type, end(json.raw(REGION), view.self()));
     }
 
     private static void comment(JsonBytes json, FeedEvent event) {
@@ -166,9 +176,9 @@ final class EventFeed {
     }
 
     /** The event for a retirement. That replica's column changes without events from now on. */
-    private EventLine retiredLine(String cursor, ReplicaId retired) {
+    private Line retiredLine(String cursor, ReplicaId retired) {
         JsonBytes json = begin(cursor, view.self() + ":" + retired, REPLICA_RETIRED);
-        return new EventLine(cursor, REPLICA_RETIRED, end(json.raw(NOTHING_MOVED), retired));
+        return new Line(cursor, REPLICA_RETIRED, end(json.raw(NOTHING_MOVED), retired));
     }
 
     private static JsonBytes begin(String cursor, String id, String type) {
@@ -183,35 +193,31 @@ final class EventFeed {
         return json.raw(REPLICA).plain(replica.toString()).raw(END);
     }
 
-    /**
-     * Consecutive events, in order.
-     *
-     * @param next the cursor for the next page
-     * @param more whether more of the log follows now; possible even if this page is empty
-     */
-    record EventPage(List<EventLine> lines, EventCursor next, boolean more) {
-        EventPage {
-            lines = List.copyOf(lines);
+    private record Page(EventFeed feed, List<Line> lines, EventCursor end, boolean more) implements EventPage {
+        @Override
+        public String cursor() {
+            return feed.cursors.text(end);
         }
-    }
 
-    /**
-     * One event as consumers get it.
-     *
-     * @param cursor the position after this event
-     */
-    record EventLine(String cursor, String type, JsonBytes json) {
-        private static final byte[] ID = JsonBytes.ascii("id: ");
-        private static final byte[] EVENT = JsonBytes.ascii("\nevent: ");
-        private static final byte[] DATA = JsonBytes.ascii("\ndata: ");
-        private static final byte[] END = JsonBytes.ascii("\n\n");
+        @Override
+        public List<String> missed() {
+            ReplicaId self = feed.view.self();
+            return feed.view.members().active().stream()
+                    .filter(member -> member.region().equals(self.region()))
+                    .map(ReplicaId::node)
+                    .filter(node -> !node.equals(self.node()))
+                    .distinct()
+                    .toList();
+        }
 
-        /** As a server-sent event (WHATWG HTML, section 9.2). */
-        byte[] serverSent() {
-            JsonBytes event = new JsonBytes(json.length() + cursor.length() + type.length() + 32);
-            event.raw(ID).plain(cursor);
-            event.raw(EVENT).plain(type);
-            return event.raw(DATA).raw(json.toBytes()).raw(END).toBytes();
+        @Override
+        public boolean mayGoOn() {
+            return more || end.log().isBefore(feed.log.end()) || feed.isUntold(end);
+        }
+
+        @Override
+        public EventPage next(int limit) {
+            return feed.page(end, limit);
         }
     }
 }

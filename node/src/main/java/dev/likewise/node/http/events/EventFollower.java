@@ -1,7 +1,5 @@
 package dev.likewise.node.http.events;
 
-import dev.likewise.node.http.events.EventCursors.EventCursor;
-import dev.likewise.node.http.events.EventFeed.EventPage;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ReadPool;
@@ -23,16 +21,10 @@ final class EventFollower implements StreamedBody {
     private static final byte[] BEAT = JsonBytes.ascii("\n:\n\n");
 
     private final EventHub hub;
-    private final EventFeed feed;
-    private final EventCursors cursors;
     private final ReadPool pool;
     private final BooleanSupplier expired;
-    /** {@code null} after it was sent. */
-    private EventPage first;
-
-    private EventCursor cursor;
-    /** The last page said that more follows. */
-    private boolean more;
+    /** The last page that was read. */
+    private EventPage page;
 
     private StreamedBody.Output out;
     private boolean reading;
@@ -42,19 +34,11 @@ final class EventFollower implements StreamedBody {
      * @param expired whether the caller's token has expired
      * @param first the page that was read before the response began
      */
-    EventFollower(
-            EventHub hub,
-            EventFeed feed,
-            EventCursors cursors,
-            ReadPool pool,
-            BooleanSupplier expired,
-            EventPage first) {
+    EventFollower(EventHub hub, ReadPool pool, BooleanSupplier expired, EventPage first) {
         this.hub = hub;
-        this.feed = feed;
-        this.cursors = cursors;
         this.pool = pool;
         this.expired = expired;
-        this.first = first;
+        this.page = first;
     }
 
     @Override
@@ -62,14 +46,12 @@ final class EventFollower implements StreamedBody {
         out = stream;
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
         hub.enter(this);
-        arrived(first);
-        first = null;
+        arrived(page);
     }
 
     private void arrived(EventPage read) {
         reading = false;
-        cursor = read.next();
-        more = read.more();
+        page = read;
         read.lines().forEach(line -> out.write(line.serverSent()));
         out.flush();
         poll();
@@ -81,16 +63,16 @@ final class EventFollower implements StreamedBody {
 
     /** Reads the next page if there is one and the client can take it. */
     void poll() {
-        if (!reading && !ended && out.isWritable() && (more || feed.hasNewAfter(cursor))) {
-            EventCursor after = cursor;
+        if (!reading && !ended && out.isWritable() && page.mayGoOn()) {
+            EventPage after = page;
             // If the pool is full, the next poll tries again.
             reading = pool.offer(() -> read(after));
         }
     }
 
-    private void read(EventCursor after) {
+    private void read(EventPage after) {
         try {
-            EventPage read = feed.page(after, PAGE_EVENTS);
+            EventPage read = after.next(PAGE_EVENTS);
             loop().execute(() -> arrived(read));
         } catch (ProblemException e) {
             // The client gets the problem when it reconnects with its cursor.
@@ -112,7 +94,7 @@ final class EventFollower implements StreamedBody {
             out.end();
         } else if (out.isWritable()) {
             out.write(ID);
-            out.write(JsonBytes.ascii(cursors.text(cursor)));
+            out.write(JsonBytes.ascii(page.cursor()));
             out.write(BEAT);
             out.flush();
         }

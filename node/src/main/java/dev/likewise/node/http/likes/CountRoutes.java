@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
 /**
  * Counts of posts, and whether the user likes them.
@@ -51,13 +50,14 @@ final class CountRoutes {
     private final Services services;
     private final MarkRoutes marks;
     private final LikesApi.Previews previews;
-    private final ToLongFunction<String> viewers;
+    private final Function<List<String>, long[]> viewers;
     private volatile FreshnessJson lastFreshness = new FreshnessJson(null, "");
 
     /** The members {@code as_of} and {@code behind}, encoded once for many answers. */
     private record FreshnessJson(Freshness freshness, String members) {}
 
-    CountRoutes(Services services, MarkRoutes marks, LikesApi.Previews previews, ToLongFunction<String> viewers) {
+    CountRoutes(
+            Services services, MarkRoutes marks, LikesApi.Previews previews, Function<List<String>, long[]> viewers) {
         this.services = services;
         this.marks = marks;
         this.previews = previews;
@@ -91,21 +91,37 @@ final class CountRoutes {
         }
     }
 
-    /** Appends the members that {@code with} asks for. */
-    private void extras(JsonBytes json, Set<String> with, String post, String user, Session session) {
-        if (with.contains("reactions")) {
-            marks.reactions(json, post, user, session);
+    /** The members that {@code with} asks for. Comments and viewers are read for all posts at once, which saves a gateway calls. */
+    private final class Extras {
+        private final Set<String> with;
+        private final List<String> posts;
+        private final String user;
+        private final Session session;
+        private final List<byte[]> comments;
+        private final long[] seen;
+
+        Extras(Set<String> with, List<String> posts, String user, Session session) {
+            this.with = with;
+            this.posts = posts;
+            this.user = user;
+            this.session = session;
+            comments = with.contains("comments") ? previews.of(posts, user, session) : null;
+            seen = with.contains("viewers") ? viewers.apply(posts) : null;
         }
-        if (with.contains("comments")) {
-            previews.write(json, post, user, session);
-        }
-        if (with.contains("shares")) {
-            marks.shares(json, post, user);
-        }
-        if (with.contains("viewers")) {
-            long seen = viewers.applyAsLong(post);
-            if (!services.reader().isHidden(post, user)) {
-                json.plain(",\"viewers_approx\":").number(seen);
+
+        void append(JsonBytes json, int index) {
+            String post = posts.get(index);
+            if (with.contains("reactions")) {
+                marks.reactions(json, post, user, session);
+            }
+            if (comments != null) {
+                json.raw(comments.get(index));
+            }
+            if (with.contains("shares")) {
+                marks.shares(json, post, user);
+            }
+            if (seen != null && !services.reader().isHidden(post, user)) {
+                json.plain(",\"viewers_approx\":").number(seen[index]);
             }
         }
     }
@@ -125,7 +141,7 @@ final class CountRoutes {
         if (!hidden) {
             Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
         }
-        extras(json, with, post.id(), user, session);
+        new Extras(with, List.of(post.id()), user, session).append(json, 0);
         if (user != null) {
             return Answers.forUser(Answers.liked(append(json, freshness), like).raw('}'), user, session);
         }
@@ -180,6 +196,7 @@ final class CountRoutes {
         Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));
         boolean[] hidden = reader.areHidden(posts, user);
 
+        Extras extras = new Extras(with, posts, user, session);
         JsonBytes json = new JsonBytes(USUAL_BYTES_A_POST * posts.size()).raw(POSTS);
         for (int i = 0; i < columns.length; i++) {
             memberName(json, posts, i).raw('{');
@@ -189,7 +206,7 @@ final class CountRoutes {
                 Answers.count(json, likes.get(i).count(columns[i]), hidden[i]);
                 Answers.liked(json, likes.get(i));
             }
-            extras(json, with, posts.get(i), user, session);
+            extras.append(json, i);
             json.raw('}');
         }
         append(json.raw('}'), freshness).raw('}');

@@ -256,7 +256,7 @@ public final class LikeReader {
     }
 
     /** As {@link #isHidden}, for many posts. */
-    boolean[] areHidden(List<String> posts, String viewer) {
+    public boolean[] areHidden(List<String> posts, String viewer) {
         List<RegisterKey> keys = new ArrayList<>(posts.size() + 1);
         for (int i = 0; i < posts.size(); i++) {
             keys.add(RegisterKey.hideCount(posts.get(i)));
@@ -277,6 +277,11 @@ public final class LikeReader {
     /** As {@link #isHidden}, for a viewer who is known not to hide all counts. */
     boolean isHiddenByAuthor(String post, String viewer) {
         return register(RegisterKey.hideCount(post)).present() && !isAuthor(post, viewer);
+    }
+
+    /** Whether a viewer wants to see no counts; false for {@code null}, an anonymous read. */
+    public boolean hidesAllCounts(String viewer) {
+        return viewer != null && register(RegisterKey.hideAllCounts(viewer)).present();
     }
 
     private boolean isAuthor(String post, String viewer) {

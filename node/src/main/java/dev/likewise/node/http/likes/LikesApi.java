@@ -5,7 +5,6 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -15,7 +14,7 @@ import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** The public port's routing table. */
@@ -27,21 +26,21 @@ public final class LikesApi {
 
     private LikesApi() {}
 
-    /** Adds the comments of a post to a feed. */
+    /** The comments that a feed shows. */
     @FunctionalInterface
     public interface Previews {
         /**
-         * Appends members to the post's open object. Blocks for the disk.
+         * For each post, the members to append to its open object. Blocks.
          *
          * @param user {@code null} for an anonymous read
          */
-        void write(JsonBytes json, String post, String user, Session session);
+        List<byte[]> of(List<String> posts, String user, Session session);
     }
 
     /**
      * All routes, in the order of the documentation.
      *
-     * @param viewers counts the viewers of a post; blocks for the disk
+     * @param viewers counts the viewers of each post; blocks
      */
     public static List<RouteSpec> routes(
             Services services,
@@ -49,7 +48,7 @@ public final class LikesApi {
             Cors cors,
             int batchesMax,
             Previews previews,
-            ToLongFunction<String> viewers) {
+            Function<List<String>, long[]> viewers) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
         MarkRoutes marks = new MarkRoutes(services);

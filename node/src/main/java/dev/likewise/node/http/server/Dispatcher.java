@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * Safe for all threads; never blocks.
  */
 public final class Dispatcher {
+    /** Only forwarded requests find the routes whose paths begin like this. */
+    public static final String FOR_GATEWAYS = "/gateway/";
+
     /** Decides from the head whether a request may come in. */
     @FunctionalInterface
     public interface Gate {
@@ -145,7 +148,7 @@ public final class Dispatcher {
 
     private Request route(HttpRequest head, Request.Target target, Connection connection, HttpServer server) {
         Router.Match match = router.find(target.path());
-        if (match == null) {
+        if (match == null || match.resource().template().startsWith(FOR_GATEWAYS)) {
             throw new ProblemException(ProblemType.NOT_FOUND, "no such path");
         }
         RouteSpec spec = head.method().equals(HttpMethod.OPTIONS)

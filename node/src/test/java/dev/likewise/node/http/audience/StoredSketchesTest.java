@@ -69,7 +69,7 @@ class StoredSketchesTest {
 
     private void everywhere(long viewers, int sketches) {
         eventually(() -> assertThat(List.of(us, eu)).allSatisfy(node -> {
-            assertThat(at(node).estimate(post)).isEqualTo(viewers);
+            assertThat(at(node).union(post).estimate()).isEqualTo(viewers);
             assertThat(sketches(node, post)).hasSize(sketches);
         }));
     }
@@ -129,7 +129,8 @@ class StoredSketchesTest {
             views.round();
         }
 
-        assertThat(posts).allSatisfy(one -> assertThat(at(us).estimate(one)).isEqualTo(1));
+        assertThat(posts)
+                .allSatisfy(one -> assertThat(at(us).union(one).estimate()).isEqualTo(1));
         assertThat(counters.waitingBytes()).hasValue(0);
     }
 

@@ -3247,6 +3247,10 @@ components:
           schema:
             type: string
             const: "true"
+        Likewise-Missing-Cells:
+          description: only at a gateway; the cells whose changes this page lacks, with commas between. They come in a later page
+          schema:
+            type: string
         Likewise-Replicas:
           description: only in an export; a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
           schema:

@@ -266,16 +266,23 @@ public final class NodeClient implements AutoCloseable {
     /**
      * @param more whether the next page is there now
      * @param isBehind whether the node lacks changes that are before the cursor
+     * @param missingCells the cells whose changes a gateway could not read; empty if there are none
      * @param replicas only in an export: a hash of each replica that the cluster ever had
      */
     public record ChangesPage(
-            List<Change> changes, String cursor, boolean more, boolean isBehind, List<String> replicas) {
+            List<Change> changes,
+            String cursor,
+            boolean more,
+            boolean isBehind,
+            String missingCells,
+            List<String> replicas) {
         private static ChangesPage of(HttpAnswer answer) {
             return new ChangesPage(
                     Change.decode(answer.body()),
                     NodeClient.cursor(answer),
                     hasMore(answer),
                     answer.header("Likewise-Behind-Cursor").isPresent(),
+                    answer.header("Likewise-Missing-Cells").orElse(""),
                     answer.header("Likewise-Replicas")
                             .map(all -> List.of(all.split(",")))
                             .orElse(List.of()));

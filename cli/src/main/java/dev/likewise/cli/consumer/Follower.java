@@ -43,6 +43,7 @@ public final class Follower {
     /** The newest cursor of the changes. The consumer forgets it when an export begins. */
     private Optional<String> lastCursor = Optional.empty();
 
+    private String missingCells = "";
     private boolean hasRead;
     private boolean isFailing;
     private boolean isCaughtUp;
@@ -116,7 +117,7 @@ public final class Follower {
         return replicas;
     }
 
-    /** For {@link FeedConsumer#idle}: true if the consumer has all changes, false if no node answers. */
+    /** For {@link FeedConsumer#idle}: true if the consumer has all changes, false if no node answers or a cell is missing. */
     public boolean isCaughtUp() {
         return isCaughtUp;
     }
@@ -135,7 +136,14 @@ public final class Follower {
             consumer.changes(page.changes(), page.cursor());
             changes.increment(page.changes().size());
         }
-        if (!page.more()) {
+        if (!page.missingCells().equals(missingCells)) {
+            missingCells = page.missingCells();
+            LOG.warn("Cells whose changes are late: {}", missingCells.isEmpty() ? "none any more" : missingCells);
+        }
+        if (!page.more() && !missingCells.isEmpty()) {
+            // The lag grows, so that the alert tells of the cell.
+            rest(consumer);
+        } else if (!page.more()) {
             caughtUpNanos = time.nanos();
             isCaughtUp = true;
             try {

@@ -58,6 +58,10 @@ public record Change(
                 author);
     }
 
+    public Change withAuthor(String other) {
+        return new Change(id, shard, key, weight, kind, body, since, version, other);
+    }
+
     public boolean present() {
         return weight > 0;
     }

@@ -89,6 +89,7 @@ public final class GatewayConfig {
             "advertise-http",
             "link-timeout",
             "reactions",
+            "trending-visibility",
             "filter-url",
             "filter-token-file",
             "filter-timeout",

@@ -2,10 +2,13 @@ package dev.likewise.node.gateway;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.CellStatus;
@@ -16,6 +19,7 @@ import dev.likewise.replication.proto.ReadAnswer;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.wire.CellFrames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +31,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +43,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -359,7 +366,8 @@ final class Cells implements CellLink.Listener, AutoCloseable {
     private static boolean mayAskNext(ProblemType type, boolean once) {
         return switch (type) {
             case MISDIRECTED, NOT_WRITABLE, CLOCK_REFUSED -> true;
-            case NOT_READABLE, OUTCOME_UNKNOWN -> !once;
+            // Another node may have kept more of the changes.
+            case NOT_READABLE, OUTCOME_UNKNOWN, EVENTS_GONE -> !once;
             default -> false;
         };
     }
@@ -371,7 +379,8 @@ final class Cells implements CellLink.Listener, AutoCloseable {
         if (!cell.range().equals(map.rangeOf(cell.name())) || (before == null && isDialling)) {
             return new ProblemException(ProblemType.MISDIRECTED, "the map has just changed");
         }
-        if (before != null && (writes || before.type() == ProblemType.MISDIRECTED)) {
+        if (before != null
+                && (writes || before.type() == ProblemType.MISDIRECTED || before.type() == ProblemType.EVENTS_GONE)) {
             return before;
         }
         return unavailable(writes, "no node of cell " + cell.name() + " serves now");
@@ -387,12 +396,95 @@ final class Cells implements CellLink.Listener, AutoCloseable {
      * @param user {@code null} for an anonymous caller
      */
     CompletableFuture<ReadAnswer> request(Cell cell, String user, ForwardedRead http) {
-        Forward request = Forward.newBuilder()
-                .setUser(Objects.requireNonNullElse(user, ""))
-                .setRead(http)
-                .build();
-        return ask(cell, user, () -> Call.newBuilder().setRequest(request))
+        return ask(cell, user, () -> requestCall(user, http))
                 .thenApply(replied -> replied.reply().getAnswer().getRead());
+    }
+
+    /** Runs a route of the public port at exactly this node, whichever users it has. */
+    CompletableFuture<ReadAnswer> request(CellLink node, ForwardedRead http) {
+        calls.increment();
+        return node.call(requestCall(null, http))
+                .thenApply(reply -> reply.getAnswer().getRead());
+    }
+
+    private static Call.Builder requestCall(String user, ForwardedRead http) {
+        // The gateway's server leaves out the body of a HEAD. As a GET, it may go to a second node.
+        return Call.newBuilder()
+                .setRequest(Forward.newBuilder()
+                        .setUser(Objects.requireNonNullElse(user, ""))
+                        .setRead(
+                                http.getMethod().equals("HEAD")
+                                        ? http.toBuilder().setMethod("GET").build()
+                                        : http));
+    }
+
+    /** The nodes of all cells that serve reads now, each as {@code cell/region/node}. */
+    SortedMap<String, CellLink> nodes() {
+        SortedMap<String, CellLink> nodes = new TreeMap<>();
+        for (CellLink link : links.all()) {
+            if (serves(link, false)
+                    && map.entry(link.heard().status().getCell()).isPresent()) {
+                nodes.put(name(link, link.heard().replica()), link);
+            }
+        }
+        return nodes;
+    }
+
+    /** The members of all cells that are not among the {@link #nodes}. A cell without any has only its own name here. */
+    SortedSet<String> nodesAway() {
+        SortedMap<String, CellLink> nodes = nodes();
+        Set<ReplicaId> serving = new HashSet<>();
+        nodes.values().forEach(link -> serving.add(link.heard().replica()));
+        SortedSet<String> away = new TreeSet<>();
+        map.cells().forEach(cell -> away.add(cell.name()));
+        for (CellLink link : nodes.values()) {
+            away.remove(link.heard().status().getCell());
+            link.heard().members().active().stream()
+                    .filter(member -> !serving.contains(member))
+                    .forEach(member -> away.add(name(link, member)));
+        }
+        // A node that has started over has two replicas.
+        away.removeAll(nodes.keySet());
+        return away;
+    }
+
+    private static String name(CellLink inCell, ReplicaId replica) {
+        return inCell.heard().status().getCell() + "/" + replica.region() + "/" + replica.node();
+    }
+
+    /** Gives a node's answer to the client when it comes, or the node's problem. */
+    static void passOn(CompletableFuture<ReadAnswer> request, Responder responder) {
+        request.whenComplete((done, failure) -> responder.guard(() -> responder.respond(Response.of(answer(request)))));
+    }
+
+    /**
+     * Waits for requests. Never wait on an event loop.
+     *
+     * @throws ProblemException a node's problem as it is, but a 503 in place of "misdirected"
+     */
+    static <T> T answer(CompletableFuture<T> request) {
+        try {
+            return request.join();
+        } catch (CompletionException e) {
+            if (is(e, ProblemType.MISDIRECTED)) {
+                throw unavailable(false, "the map of the cells has just changed");
+            }
+            throw cause(e) instanceof ProblemException problem ? problem : e;
+        }
+    }
+
+    /** @param headers of an answer or a problem: name, value, name, value */
+    static Optional<String> header(List<String> headers, String name) {
+        return IntStream.iterate(0, i -> i + 1 < headers.size(), i -> i + 2)
+                .filter(i -> headers.get(i).equals(name))
+                .mapToObj(i -> headers.get(i + 1))
+                .findFirst();
+    }
+
+    /** Whether a failure is a 503: the same call may work later, or elsewhere. */
+    static boolean isUnavailable(Throwable failure) {
+        return cause(failure) instanceof ProblemException problem
+                && problem.type().status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE);
     }
 
     /** The results of all futures, in their order. */

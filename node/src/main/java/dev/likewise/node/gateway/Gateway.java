@@ -47,6 +47,7 @@ public final class Gateway implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-gateway"));
     private final AtomicBoolean closing = new AtomicBoolean();
     private NodeHttp http;
+    private GatewayRole role;
     private Optional<RedisServer> redis = Optional.empty();
 
     private Gateway(GatewayConfig config, HttpSettings settings) throws IOException {
@@ -101,7 +102,8 @@ public final class Gateway implements AutoCloseable {
         http = new NodeHttp(
                 settings,
                 backend,
-                (services, rates) -> new GatewayRole(backend, config.effective(), services),
+                (services, rates) ->
+                        role = new GatewayRole(backend, config.effective(), settings, services, rates, cells, nanos),
                 Optional.empty(),
                 nanos);
         Optional<InetSocketAddress> redisPort =
@@ -118,6 +120,7 @@ public final class Gateway implements AutoCloseable {
             cells.keep();
             following.keep();
             view.keep();
+            role.keep();
         } catch (RuntimeException e) {
             SafeLog.error(LOG, "The gateway could not look after its links; it tries again", e);
         }
@@ -147,6 +150,15 @@ public final class Gateway implements AutoCloseable {
 
     public NodeView view() {
         return view;
+    }
+
+    /** The number of posts that this gateway has subscribed to. */
+    long followedPosts() {
+        return following.posts();
+    }
+
+    Cells cells() {
+        return cells;
     }
 
     /** The newest map that this gateway has heard of. */

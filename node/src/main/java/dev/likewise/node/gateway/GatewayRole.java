@@ -2,31 +2,67 @@ package dev.likewise.node.gateway;
 
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.Role;
 import dev.likewise.node.http.admin.AdminApi;
+import dev.likewise.node.http.events.EventHub;
+import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.likes.WarmRoute;
+import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpServer;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.RouteSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** What a gateway serves beside likes and live counts. */
 final class GatewayRole implements Role {
     private final HttpBackend.Core backend;
     private final Map<String, String> config;
     private final Services services;
+    private final HttpSettings settings;
+    private final Comments comments;
+    private final Audience audience;
+    private final Feeds feeds;
+    private final Events events;
+    private final EventHub followers;
+    private final Warming warming;
 
-    GatewayRole(HttpBackend.Core backend, Map<String, String> config, Services services) {
+    /** @param nanos a monotonic clock */
+    GatewayRole(
+            HttpBackend.Core backend,
+            Map<String, String> config,
+            HttpSettings settings,
+            Services services,
+            RateLimits rates,
+            Cells cells,
+            LongSupplier nanos) {
         this.backend = backend;
         this.config = config;
+        this.settings = settings;
         this.services = services;
+        comments = new Comments(cells, services, rates);
+        audience = new Audience(cells, services, rates);
+        feeds = new Feeds(cells, services, nanos);
+        events = new Events(cells);
+        followers = new EventHub(settings.followersMax());
+        warming = new Warming(cells, backend.reads(), nanos);
     }
 
     @Override
     public List<RouteSpec> routes() {
+        List<RouteSpec> routes = new ArrayList<>(comments.routes(backend));
+        routes.addAll(audience.routes(settings.audience()));
+        routes.add(EventsRoute.spec(followers, events, services));
+        routes.addAll(feeds.routes());
+        return routes;
+    }
+
+    @Override
+    public List<RouteSpec> routesForGateways() {
         return List.of();
     }
 
@@ -37,18 +73,27 @@ final class GatewayRole implements Role {
 
     @Override
     public LikesApi.Previews previews() {
-        return (json, post, user, session) -> {
-            throw new ProblemException(ProblemType.NOT_FOUND, "with: a gateway has no comments");
-        };
+        return comments;
     }
 
     @Override
-    public long viewers(String post) {
-        throw new ProblemException(ProblemType.NOT_FOUND, "with: a gateway has no viewers");
+    public long[] viewers(List<String> posts) {
+        return audience.viewers(posts);
+    }
+
+    @Override
+    public WarmRoute.Warmed warm(WarmRoute.Order order) {
+        return warming.warm(order);
+    }
+
+    /** Call it several times a second. */
+    void keep() {
+        warming.keep();
     }
 
     @Override
     public CountWatch start(HttpServer publicPort) {
+        followers.start();
         return CountWatch.NONE;
     }
 
@@ -58,9 +103,11 @@ final class GatewayRole implements Role {
 
     @Override
     public int followers() {
-        return 0;
+        return followers.following();
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        followers.close();
+    }
 }

@@ -143,7 +143,7 @@ public final class NodeHttp implements AutoCloseable {
                     settings.tls(),
                     new Dispatcher(
                             new Router(with(
-                                    publicRoutes(settings, cors),
+                                    with(publicRoutes(settings, cors), role.routesForGateways()),
                                     neighbours.map(NodeHttp::developmentRoutes).orElse(List.of()))),
                             rates.gate(),
                             rates.users(auth.credentials()),
@@ -218,7 +218,14 @@ public final class NodeHttp implements AutoCloseable {
     /** The public port's table. A test compares it with {@code openapi.yaml}. */
     List<RouteSpec> publicRoutes(HttpSettings settings, Cors cors) {
         List<RouteSpec> routes = with(
-                LikesApi.routes(live.services(), rates, cors, settings.batchesMax(), role.previews(), role::viewers),
+                LikesApi.routes(
+                        live.services(),
+                        rates,
+                        cors,
+                        settings.batchesMax(),
+                        role.previews(),
+                        role::viewers,
+                        role::warm),
                 role.routes());
         routes.addAll(new LiveApi(live, rates, cors).routes());
         routes.add(StaticResource.OPEN_API);

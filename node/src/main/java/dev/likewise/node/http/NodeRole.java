@@ -11,6 +11,7 @@ import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.likes.WarmRoute;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.RouteSpec;
@@ -25,15 +26,17 @@ final class NodeRole implements Role {
     private final CommentsApi comments;
     private final AudienceApi audience;
     private final EventHub events;
+    private final ClusterRoutes feeds;
     private final Gateways gateways;
 
     NodeRole(HttpSettings settings, HttpBackend backend, Services services, RateLimits rates) {
         this.backend = backend;
         this.services = services;
         this.rates = rates;
-        comments = new CommentsApi(backend, services, rates, settings.comments());
+        comments = new CommentsApi(backend.core(), services, rates, settings.comments());
         audience = new AudienceApi(backend, services, rates, settings.audience());
         events = new EventHub(settings.followersMax());
+        feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);
     }
 
@@ -42,8 +45,13 @@ final class NodeRole implements Role {
         List<RouteSpec> routes = new ArrayList<>(comments.routes());
         routes.addAll(audience.routes());
         routes.add(EventsRoute.spec(events, backend.events(), services));
-        routes.addAll(ClusterRoutes.specs(backend.events(), services));
+        routes.addAll(feeds.specs());
         return routes;
+    }
+
+    @Override
+    public List<RouteSpec> routesForGateways() {
+        return ForGateways.routes(backend, services, comments, audience, feeds);
     }
 
     @Override
@@ -62,8 +70,13 @@ final class NodeRole implements Role {
     }
 
     @Override
-    public long viewers(String post) {
-        return audience.viewers(post);
+    public long[] viewers(List<String> posts) {
+        return audience.viewers(posts);
+    }
+
+    @Override
+    public WarmRoute.Warmed warm(WarmRoute.Order order) {
+        return new WarmRoute.Warmed(order.posts().size(), 1, 0);
     }
 
     @Override

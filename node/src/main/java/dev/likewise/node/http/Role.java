@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.http.likes.LikesApi;
+import dev.likewise.node.http.likes.WarmRoute;
 import dev.likewise.node.http.server.HttpServer;
 import dev.likewise.node.http.server.RouteSpec;
 import java.util.List;
@@ -14,14 +15,20 @@ public interface Role extends AutoCloseable {
     /** The public port's routes for comments, views and the feeds. */
     List<RouteSpec> routes();
 
+    /** The routes that only the requests of gateways find. */
+    List<RouteSpec> routesForGateways();
+
     /** All routes of the admin port. */
     List<RouteSpec> adminRoutes();
 
     /** Writes the comments of a post in a feed. */
     LikesApi.Previews previews();
 
-    /** The number of a post's viewers. Blocks. */
-    long viewers(String post);
+    /** The number of each post's viewers. Blocks. */
+    long[] viewers(List<String> posts);
+
+    /** Warms all that lies behind this process's own reads, and says how many nodes that were. Blocks. */
+    WarmRoute.Warmed warm(WarmRoute.Order order);
 
     /**
      * Starts the threads, once the ports are open.

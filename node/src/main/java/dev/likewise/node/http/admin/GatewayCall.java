@@ -82,20 +82,32 @@ final class GatewayCall implements Forwarding.Relay {
     }
 
     private void request(boolean late) {
-        // Only for its checks: the route must see the range that the gateway expects.
-        reads();
+        requireReadable();
+        if (!hasRangeOfRequest()) {
+            throw misdirected();
+        }
         inTime(late).serveRequest(call.getRequest(), this);
+    }
+
+    /** A route sees the node's own range. A request without a range is for this node, whichever users it has. */
+    private boolean hasRangeOfRequest() {
+        return range().isEmpty() || range().equals(backend.cell().range());
     }
 
     /** @throws ProblemException if this node cannot read the call's range now */
     private Reads reads() {
+        requireReadable();
+        return backend.cell().reads(range()).orElseThrow(this::misdirected);
+    }
+
+    private void requireReadable() {
         backend.view().notReadable().ifPresent(why -> {
             throw new ProblemException(ProblemType.NOT_READABLE, why).retryAfter(1);
         });
-        return backend.cell()
-                .reads(range())
-                .orElseThrow(() ->
-                        new ProblemException(ProblemType.MISDIRECTED, "this node does not have the users " + range()));
+    }
+
+    private ProblemException misdirected() {
+        return new ProblemException(ProblemType.MISDIRECTED, "this node does not have the users " + range());
     }
 
     private void fromDisk(Supplier<CallReply.Builder> read) {
@@ -183,6 +195,11 @@ final class GatewayCall implements Forwarding.Relay {
     /** Adds the part that a write has changed. The write is done, so its reply leaves without it if it must. */
     @Override
     public void reply(CallReply.Builder reply) {
+        // If the cell has divided during the read, a page of an export lacks the other half.
+        if (call.getRequest().getRead().getMethod().equals("GET") && !hasRangeOfRequest()) {
+            refuse(misdirected());
+            return;
+        }
         Optional<Reads> reads = backend.cell().reads(range());
         if (reads.isEmpty() || !(call.hasTap() || call.hasWrite())) {
             send(reply);

@@ -30,7 +30,9 @@ import java.util.function.ObjIntConsumer;
 
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
 public final class AudienceApi implements AutoCloseable {
-    private static final String VIEWS_SCOPE = "views:write";
+    /** A caller with this scope may name any viewers. */
+    public static final String VIEWS_SCOPE = "views:write";
+
     private static final Set<String> FIELDS = Set.of("post", "viewer");
     private static final int LINES_MAX = 10_000;
     private static final int USUAL_BYTES = 1_024;

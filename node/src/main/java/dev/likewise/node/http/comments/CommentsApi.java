@@ -46,7 +46,7 @@ public final class CommentsApi implements AutoCloseable {
     private final ModerationRoutes moderation;
     private final AuthorRoutes authors;
 
-    public CommentsApi(HttpBackend backend, Services services, RateLimits rates, CommentSettings settings) {
+    public CommentsApi(HttpBackend.Core backend, Services services, RateLimits rates, CommentSettings settings) {
         this.services = services;
         this.rankings = new Rankings(services.reader(), backend.reads());
         this.pages = new PageRoutes(services, rankings);

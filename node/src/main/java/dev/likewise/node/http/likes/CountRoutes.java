@@ -109,7 +109,8 @@ final class CountRoutes {
             seen = with.contains("viewers") ? viewers.apply(posts) : null;
         }
 
-        void append(JsonBytes json, int index) {
+        /** @param hidden whether the count is hidden; read after this object was made */
+        void append(JsonBytes json, int index, boolean hidden) {
             String post = posts.get(index);
             if (with.contains("reactions")) {
                 marks.reactions(json, post, user, session);
@@ -120,7 +121,7 @@ final class CountRoutes {
             if (with.contains("shares")) {
                 marks.shares(json, post, user);
             }
-            if (seen != null && !services.reader().isHidden(post, user)) {
+            if (seen != null && !hidden) {
                 json.plain(",\"viewers_approx\":").number(seen[index]);
             }
         }
@@ -133,6 +134,7 @@ final class CountRoutes {
         Register register = user == null ? Register.NEVER : reader.register(new RegisterKey(post, user));
         SessionOverlay like = SessionOverlay.of(register, session.tapOn(post.id()));
         PnVector columns = reader.columns(post);
+        Extras extras = new Extras(with, List.of(post.id()), user, session);
         boolean hidden = reader.isHidden(post.id(), user);
 
         JsonBytes json = new JsonBytes(USUAL_BYTES + post.id().length());
@@ -141,7 +143,7 @@ final class CountRoutes {
         if (!hidden) {
             Answers.strings(json.raw(SAMPLE), seesSample(request) ? reader.sample(post, columns) : List.of());
         }
-        new Extras(with, List.of(post.id()), user, session).append(json, 0);
+        extras.append(json, 0, hidden);
         if (user != null) {
             return Answers.forUser(Answers.liked(append(json, freshness), like).raw('}'), user, session);
         }
@@ -194,9 +196,9 @@ final class CountRoutes {
         List<SessionOverlay> likes = user == null ? List.of() : reader.likes(posts, user, session);
         PnVector[] columns = new PnVector[posts.size()];
         Arrays.setAll(columns, i -> reader.columns(Subject.post(posts.get(i))));
+        Extras extras = new Extras(with, posts, user, session);
         boolean[] hidden = reader.areHidden(posts, user);
 
-        Extras extras = new Extras(with, posts, user, session);
         JsonBytes json = new JsonBytes(USUAL_BYTES_A_POST * posts.size()).raw(POSTS);
         for (int i = 0; i < columns.length; i++) {
             memberName(json, posts, i).raw('{');
@@ -206,7 +208,7 @@ final class CountRoutes {
                 Answers.count(json, likes.get(i).count(columns[i]), hidden[i]);
                 Answers.liked(json, likes.get(i));
             }
-            extras.append(json, i);
+            extras.append(json, i, hidden[i]);
             json.raw('}');
         }
         append(json.raw('}'), freshness).raw('}');

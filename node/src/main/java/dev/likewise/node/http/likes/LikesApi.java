@@ -41,6 +41,7 @@ public final class LikesApi {
      * All routes, in the order of the documentation.
      *
      * @param viewers counts the viewers of each post; blocks
+     * @param nodes warms the nodes behind a gateway; blocks
      */
     public static List<RouteSpec> routes(
             Services services,
@@ -48,7 +49,8 @@ public final class LikesApi {
             Cors cors,
             int batchesMax,
             Previews previews,
-            Function<List<String>, long[]> viewers) {
+            Function<List<String>, long[]> viewers,
+            Function<WarmRoute.Order, WarmRoute.Warmed> nodes) {
         NodeView view = services.view();
         SettingsRoutes settings = new SettingsRoutes(services);
         MarkRoutes marks = new MarkRoutes(services);
@@ -91,7 +93,8 @@ public final class LikesApi {
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/posts/{post}/settings", settings::changePost),
                 onceJoined(
                         view,
-                        RouteSpec.changeWithBody(HttpMethod.POST, WarmRoute.PATH, new WarmRoute(services, counts))),
+                        RouteSpec.changeWithBody(
+                                HttpMethod.POST, WarmRoute.PATH, new WarmRoute(services, counts, nodes))),
                 onceJoined(view, RouteSpec.get("/v1/me/settings", ofOwnUser(services, settings::ofViewer))),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/me/settings", settings::changeViewer),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/visitors", new VisitorRoute(services, rates, cors)),

@@ -12,6 +12,7 @@ import dev.likewise.node.json.JsonText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * {@code POST /v1/posts:warm}: reads some posts before their readers come. So the first wave of readers and taps finds
@@ -22,6 +23,7 @@ public final class WarmRoute implements Route {
 
     private final Services services;
     private final CountRoutes counts;
+    private final Function<Order, Warmed> nodes;
 
     /**
      * What a request asks for.
@@ -35,7 +37,7 @@ public final class WarmRoute implements Route {
         private static final long SECONDS_MAX = 86_400;
 
         /** @throws ProblemException 401 or 403 without the scope; 400 if the body is no order */
-        public static Order of(Request request, Credentials credentials) {
+        static Order of(Request request, Credentials credentials) {
             credentials.requireScope(request, PostPolicy.WRITE_SCOPE);
             JsonFields body = JsonFields.read(request.body());
             body.requireOnly(Set.of(POSTS, SECONDS));
@@ -50,26 +52,20 @@ public final class WarmRoute implements Route {
             }
             return new Order(posts.stream().distinct().toList(), seconds);
         }
-
-        /**
-         * The answer to this order.
-         *
-         * @param warm how many nodes have read the posts
-         * @param failed how many nodes were asked, and have not read them
-         */
-        public Response done(int warm, int failed) {
-            return Response.of(
-                    HttpResponseStatus.OK,
-                    Answers.PRIVATE,
-                    Ids.utf8(JsonText.of(new Done(posts.size(), warm, failed))));
-        }
-
-        private record Done(int posts, int nodes, int nodesFailed) {}
     }
 
-    WarmRoute(Services services, CountRoutes counts) {
+    /**
+     * The answer.
+     *
+     * @param nodes how many nodes have read the posts
+     * @param nodesFailed how many have not
+     */
+    public record Warmed(int posts, int nodes, int nodesFailed) {}
+
+    WarmRoute(Services services, CountRoutes counts, Function<Order, Warmed> nodes) {
         this.services = services;
         this.counts = counts;
+        this.nodes = nodes;
     }
 
     /** Ranking the comments of many posts takes long. So it runs where no read waits behind it. */
@@ -77,8 +73,9 @@ public final class WarmRoute implements Route {
     public void handle(Request request, Responder responder) {
         Order order = Order.of(request, services.credentials());
         services.pool().runBulk(responder, () -> {
+            Warmed warmed = nodes.apply(order);
             counts.warm(order.posts());
-            responder.respond(order.done(1, 0));
+            responder.respond(Response.of(HttpResponseStatus.OK, Answers.PRIVATE, Ids.utf8(JsonText.of(warmed))));
         });
     }
 }

@@ -1,0 +1,141 @@
+package dev.likewise.cli.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.Ledger.Cause;
+import dev.likewise.cli.consumer.Ledger.Move;
+import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.gateway.Gateway;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower and its ledger, against a gateway over real cells. */
+@Timeout(180)
+class CellsFollowerTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path dir;
+
+    private final ConcurrentLinkedQueue<Move> moves = new ConcurrentLinkedQueue<>();
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private TestCells cells;
+    private Gateway gateway;
+    private Follower follower;
+    private CompletableFuture<Void> running;
+
+    @BeforeEach
+    void makeCells() {
+        cells = new TestCells(dir);
+    }
+
+    @AfterEach
+    void end() {
+        try {
+            follower.stop();
+            running.join();
+        } finally {
+            cells.close();
+        }
+    }
+
+    @Test
+    void aCellThatWasDownLosesNothingAndStopsNoOther() throws Exception {
+        Node a = cells.cell("a", "us").get("us");
+        TestCluster b = cells.cell("b", "us");
+        gateway = cells.gateway("us");
+        like(a, "a", 0, 10);
+        like(b.get("us"), "b", 0, 10);
+        follow();
+        awaitSum(20);
+        like(b.get("us"), "b", 10, 15);
+        String admin = "127.0.0.1:" + b.get("us").adminAddress().getPort();
+
+        b.stop("us");
+        like(a, "a", 10, 13);
+        await().atMost(LIMIT)
+                .until(() -> moves.stream()
+                                .filter(move -> gateway.map()
+                                        .rangeOf("a")
+                                        .has(move.change().key()))
+                                .count()
+                        == 13);
+        like(b.start(b.config("us").with("cell", "b").with("found", "true").with("admin", admin)), "b", 15, 17);
+
+        awaitSum(30);
+        assertThat(moves).hasSize(30);
+        assertThat(exports()).isEqualTo(1);
+    }
+
+    @Test
+    void otherRangesMakeOneExportThatNeitherLosesNorDoublesALike() throws Exception {
+        TestCluster cluster = cells.cell("a", "us");
+        Node a = cluster.get("us");
+        gateway = cells.gateway("us");
+        like(a, "a", 0, 40);
+        Node b = cluster.start(cluster.config("eu").with("cell", "b"));
+        cluster.awaitConverged();
+        follow();
+        awaitSum(40);
+        like(a, "a", 40, 41);
+        awaitSum(41);
+
+        a.cell().change(a.cell().map().with("b", UserRange.ALL.middle(), List.of(TestCells.adminUrl(b))));
+        await().atMost(LIMIT).until(() -> exports() == 2 && b.view().notReady().isEmpty());
+        like(a, "a", 100, 105);
+        like(b, "b", 100, 105);
+
+        awaitSum(51);
+        assertThat(moves).hasSize(51).noneMatch(move -> move.cause() == Cause.DROPPED);
+    }
+
+    private void like(Node node, String cell, int from, int to) throws Exception {
+        TestCluster.await(TestCells.usersOf(gateway.map(), cell)
+                .skip(from)
+                .limit(to - from)
+                .map(user -> TestCluster.tap(node, "p", user, true))
+                .toList());
+    }
+
+    private void follow() {
+        NodeClient client = new NodeClient(
+                URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort()), LIMIT, line -> {});
+        follower = new Follower(List.of(client), () -> Who.ANONYMOUS, Time.SYSTEM, meters);
+        running = CompletableFuture.runAsync(
+                () -> {
+                    try (client;
+                            Ledger ledger = Ledger.open(dir.resolve("ledger"), (moved, batch) -> moves.addAll(moved))) {
+                        follower.run(ledger);
+                    }
+                },
+                task -> new Thread(task, "follower").start());
+    }
+
+    private void awaitSum(long sum) {
+        await().atMost(LIMIT)
+                .untilAsserted(() ->
+                        assertThat(moves.stream().mapToLong(Move::delta).sum()).isEqualTo(sum));
+    }
+
+    private double exports() {
+        return meters.get("likewise.consumer.exports").counter().count();
+    }
+}

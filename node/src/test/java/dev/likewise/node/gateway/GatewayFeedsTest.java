@@ -1,0 +1,230 @@
+package dev.likewise.node.gateway;
+
+import static dev.likewise.node.gateway.Client.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.http.HttpSettings;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.replication.proto.ForwardedRead;
+import dev.likewise.replication.proto.ReadAnswer;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The three feeds at a gateway over two real cells. {@code CellsFollowerTest} reads them with a real consumer. */
+class GatewayFeedsTest {
+    private final AtomicLong aheadNanos = new AtomicLong();
+    private TestCells cells;
+    private Gateway gateway;
+    private Client anybody;
+
+    private record Read(List<JsonObject> lines, String cursor, HttpHeaders headers) {
+        List<String> each(String... members) {
+            return lines.stream()
+                    .map(line -> Stream.of(members)
+                            .map(name -> String.valueOf(line.members().get(name)))
+                            .collect(Collectors.joining(" ")))
+                    .toList();
+        }
+    }
+
+    @BeforeEach
+    void makeCells(@TempDir Path dir) {
+        cells = new TestCells(dir);
+    }
+
+    private void startGateway() throws Exception {
+        GatewayConfig config = cells.config("us");
+        gateway = Gateway.start(config, HttpSettings.of(config.shared()), () -> System.nanoTime() + aheadNanos.get());
+        eventually(() -> assertThat(gateway.view().notReady().isEmpty()
+                        && gateway.isAgreed()
+                        && gateway.cells().nodesAway().isEmpty())
+                .isTrue());
+        anybody = Client.of(gateway);
+    }
+
+    @AfterEach
+    void end() {
+        gateway.close();
+        cells.close();
+    }
+
+    /** Reads pages until no more follow. */
+    private Read read(String path, String after) {
+        List<JsonObject> lines = new ArrayList<>();
+        for (String cursor = after; ; ) {
+            HttpResponse<String> page = anybody.ok("GET", path + (cursor.isEmpty() ? "" : "&after=" + cursor), "");
+            page.body().lines().forEach(line -> lines.add(JsonObject.read(Ids.utf8(line))));
+            cursor = page.headers().firstValue("Likewise-Cursor").orElseThrow();
+            if (page.headers().firstValue("Likewise-More").orElseThrow().equals("false")) {
+                return new Read(lines, cursor, page.headers());
+            }
+        }
+    }
+
+    private void like(String post, String cell, int... users) {
+        IntStream.of(users).forEach(user -> Client.of(gateway, cell, user).like(post));
+    }
+
+    private void stop(String cell, String region) {
+        cells.get(cell).stop(region);
+        eventually(
+                () -> assertThat(gateway.cells().nodes()).doesNotContainKey(cell + "/" + region + "/" + region + "-1"));
+    }
+
+    @Test
+    void countsAreSumsAndAnExportNeedsAllCells() throws Exception {
+        cells.cell("a", "us");
+        cells.cell("b", "us");
+        startGateway();
+        like("both", "a", 0, 1);
+        like("both", "b", 0);
+        like("first", "a", 0);
+        like("second", "b", 0, 1);
+
+        Read export = read("/v1/export?of=counts&limit=1", "");
+        assertThat(export.each("post", "count")).containsExactlyInAnyOrder("both 3", "first 1", "second 2");
+        like("both", "b", 1);
+        Read changes = read("/v1/changes?of=counts", export.cursor());
+        assertThat(changes.each("post", "count")).containsExactly("both 4");
+        assertThat(anybody.status("/v1/export?after=" + changes.cursor())).isEqualTo(400);
+        assertThat(anybody.status("/v1/changes?after=" + changes.cursor() + "x"))
+                .isEqualTo(400);
+
+        stop("b", "us");
+        assertThat(List.of("/v1/export", "/v1/changes?after=end", "/v1/changes?of=counts&after=" + changes.cursor()))
+                .allSatisfy(path -> assertThat(anybody.status(path)).isEqualTo(503));
+        like("first", "a", 1);
+        Read partial = read("/v1/changes?of=likes", changes.cursor());
+        assertThat(partial.each("post")).containsExactly("first");
+        assertThat(partial.headers().firstValue("Likewise-Missing-Cells")).contains("b");
+        assertThat(partial.headers().firstValue("Likewise-Behind-Cursor")).isPresent();
+        assertThat(Stream.of(0, 1)
+                        .map(turn -> anybody.call("POST", "/v1/views", "{\"post\":\"p\",\"viewer\":\"v\"}")
+                                .statusCode()))
+                .as("the other cell takes the views")
+                .containsOnly(202);
+    }
+
+    @Test
+    void changesWaitForTheAuthorsButNotForEver() throws Exception {
+        cells.cell("a", "us");
+        cells.cell("b", "us");
+        startGateway();
+        anybody.ok("PUT", "/v1/posts/p/settings", "{\"author\":\"cy\",\"hide_count\":false}");
+        like("p", "a", 0);
+        like("p", "b", 0);
+        Read before = read("/v1/changes?limit=1", "0");
+        assertThat(before.each("post_author")).containsExactly("cy", "cy");
+        assertThat(read("/v1/export?limit=1", "").each("post_author")).containsExactly("cy", "cy");
+        like("p", "b", 1);
+
+        stop("a", "us");
+
+        assertThat(anybody.status("/v1/changes?after=" + before.cursor())).isEqualTo(503);
+        aheadNanos.addAndGet(Feeds.AUTHORS_WAIT.toNanos());
+        assertThat(read("/v1/changes?of=likes", before.cursor()).each("post", "post_author"))
+                .containsExactly("p null");
+    }
+
+    @Test
+    void anotherNodeOfTheCellGoesOnWhereTheNearestCannot() throws Exception {
+        TestCluster cell = cells.cell(
+                "a",
+                config -> config.region().equals("us")
+                        ? config.with("events-retention", "0ms").with("trim-every", "10ms")
+                        : config,
+                "us",
+                "eu");
+        startGateway();
+        like("p", "a", 0, 1);
+        cell.awaitConverged();
+        Client nearest = new Client(cell.get("us").httpAddress(), "");
+        eventually(() -> assertThat(nearest.status("/v1/changes")).isEqualTo(410));
+
+        assertThat(read("/v1/changes?of=likes", "0").lines()).hasSize(2);
+        String ofNode = nearest.ok("GET", "/v1/changes?after=end", "")
+                .headers()
+                .firstValue("Likewise-Cursor")
+                .orElseThrow();
+        assertThat(anybody.status("/v1/changes?after=" + ofNode)).isEqualTo(410);
+        assertThat(anybody.status("/v1/export?not_before=" + ofNode)).isEqualTo(200);
+        assertThat(anybody.status("/v1/changes?after=nonsense")).isEqualTo(400);
+
+        HttpResponse<String> gone = anybody.call("GET", "/v1/events?after=0", "");
+        assertThat(gone.statusCode()).isEqualTo(410);
+        String oldest = gone.headers().firstValue("Likewise-Cursor").orElseThrow();
+        eventually(() -> assertThat(anybody.status("/v1/events?limit=1")).isEqualTo(200));
+        assertThat(FeedCursor.parse("/v1/events", oldest)).isPresent();
+    }
+
+    @Test
+    void aWriteWhoseAnswerIsLostGoesToNoSecondNode() throws Exception {
+        cells.cell("a", "us", "eu");
+        startGateway();
+        Cells way = gateway.cells();
+        ForwardedRead comment = ForwardedRead.newBuilder()
+                .setMethod("POST")
+                .setTarget("/v1/posts/p/comments")
+                .setClient(ByteString.copyFrom(new byte[4]))
+                .setBody(ByteString.copyFromUtf8("{\"text\":\"hello\"}"))
+                .build();
+        CellLink nearest = way.nearest(way.map().cellOf(0));
+
+        CompletableFuture<ReadAnswer> answer = way.request(way.map().cellOf(0), "ann", comment);
+        nearest.end("the test ends it");
+
+        assertThat(answer.handle((written, lost) -> way.repeats.sum()).get()).isZero();
+    }
+
+    @Test
+    void eventsAreThoseOfAllNodesAndEachLineHasACursorForAll() throws Exception {
+        Node eu = cells.cell("a", "us", "eu").get("eu");
+        cells.cell("b", "us");
+        startGateway();
+        like("first", "a", 0, 1);
+        like("second", "b", 0);
+        new Client(eu.httpAddress(), Client.of(gateway, "a", 2).user()).like("far");
+
+        Read all = read("/v1/events?limit=1", "");
+        assertThat(all.each("post")).containsExactlyInAnyOrder("first", "first", "second", "far");
+        for (int i = 0; i < all.lines().size(); i++) {
+            assertThat(read("/v1/events?limit=9", all.lines().get(i).text("cursor"))
+                            .each("event_id"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            all.each("event_id").subList(i + 1, all.lines().size()));
+        }
+        try (Stream<String> stream = anybody.stream("/v1/events?with=shares&after=end")) {
+            Client.of(gateway, "b", 0).ok("PUT", "/v1/me/shares/second", "");
+            assertThat(CompletableFuture.supplyAsync(() ->
+                            stream.filter(line -> line.startsWith("event:")).findFirst()))
+                    .succeedsWithin(Client.LIMIT)
+                    .isEqualTo(Optional.of("event: share_changed"));
+        }
+
+        stop("a", "eu");
+        like("second", "b", 1);
+        Read partial = read("/v1/events?limit=9", all.cursor());
+        assertThat(partial.each("post")).containsExactly("second");
+        assertThat(partial.headers().firstValue("Likewise-Siblings")).contains("a/eu/eu-1");
+        assertThat(anybody.status("/v1/events?after=end")).isEqualTo(503);
+    }
+}

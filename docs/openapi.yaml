@@ -3235,7 +3235,9 @@ components:
             type: string
             pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
     Changes:
-      description: One page. It may be empty although more follows.
+      description: |
+        One page. It may be empty although more follows. If a cell does not answer, a gateway names it in the header
+        `Likewise-Missing-Cells`, and its changes come in a later page.
       headers:
         Likewise-Cursor:
           required: true
@@ -3247,10 +3249,6 @@ components:
           schema:
             type: string
             const: "true"
-        Likewise-Missing-Cells:
-          description: only at a gateway; the cells whose changes this page lacks, with commas between. They come in a later page
-          schema:
-            type: string
         Likewise-Replicas:
           description: only in an export; a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
           schema:

@@ -78,6 +78,8 @@ class CellsFollowerTest {
                                         .has(move.change().key()))
                                 .count()
                         == 13);
+        await().atMost(LIMIT)
+                .until(() -> meters.get("likewise.consumer.lag.seconds").gauge().value() > 1);
         like(b.start(b.config("us").with("cell", "b").with("found", "true").with("admin", admin)), "b", 15, 17);
 
         awaitSum(30);

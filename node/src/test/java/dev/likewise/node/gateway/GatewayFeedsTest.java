@@ -4,13 +4,20 @@ import static dev.likewise.node.gateway.Client.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.http.ForGateways;
 import dev.likewise.node.http.HttpSettings;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.replication.proto.Call;
+import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ReadAnswer;
 import java.net.http.HttpHeaders;
@@ -18,7 +25,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -174,6 +183,43 @@ class GatewayFeedsTest {
         String oldest = gone.headers().firstValue("Likewise-Cursor").orElseThrow();
         eventually(() -> assertThat(anybody.status("/v1/events?limit=1")).isEqualTo(200));
         assertThat(FeedCursor.parse("/v1/events", oldest)).isPresent();
+    }
+
+    @Test
+    void aNodeThatIsBehindOrHasOtherUsersGivesNoPage() throws Exception {
+        TestCluster cell = cells.cell("a", "us", "eu");
+        startGateway();
+        Node us = cell.get("us");
+        us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        Client far = new Client(cell.get("eu").httpAddress(), "ann");
+        far.like("p");
+        String ahead = far.ok("GET", "/v1/changes", "")
+                .headers()
+                .firstValue("Likewise-Cursor")
+                .orElseThrow();
+        String cursor = new FeedCursor(new TreeMap<>(Map.of(0L, ahead))).text("/v1/changes");
+        CellMap.Cell whole = gateway.map().cellOf(0);
+
+        // The nearest node lacks the like, so the other one answers.
+        assertThat(read("/v1/export?not_before=" + cursor, "").each("user")).containsExactly("ann");
+        ForwardedRead counts = ForGateways.call(ForGateways.counts(whole.range(), ahead), List.of("p"))
+                .build();
+        assertThat(ForGateways.json(gateway.cells().request(whole, null, counts).get())
+                        .members())
+                .containsEntry("p", "1");
+
+        // While its halves are linked, a node still counts for an old map. But its export has only one half.
+        CellLink link = gateway.cells().nearest(whole);
+        us.cell().linkedWhile(() -> true);
+        us.cell().change(us.cell().map().with("b", UserRange.ALL.middle(), List.of()));
+        Call.Builder export = Call.newBuilder()
+                .setTo(UserRange.POSITIONS)
+                .setRequest(Forward.newBuilder()
+                        .setRead(ForGateways.call("/v1/export", List.of()).setTrusted(true)));
+        assertThat(link.call(export)
+                        .handle((page, failure) -> Cells.is(failure, ProblemType.MISDIRECTED))
+                        .get())
+                .isTrue();
     }
 
     @Test

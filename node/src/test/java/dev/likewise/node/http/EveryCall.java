@@ -128,7 +128,9 @@ final class EveryCall {
     }
 
     private static boolean reads(Operation operation) {
-        return usesStore(operation) && (isGet(operation) || operation.template().equals("/v1/likes:lookup"));
+        return usesStore(operation)
+                && (isGet(operation)
+                        || List.of("/v1/likes:lookup", "/v1/posts:warm").contains(operation.template()));
     }
 
     private static boolean taps(Operation operation) {

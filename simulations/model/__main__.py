@@ -1,17 +1,24 @@
-"""An executable model of regions with several nodes, and of kinds and ranks. See README.md."""
+"""An executable model of regions with several nodes, of kinds and ranks, and of cells. See README.md."""
 
 import argparse
 import sys
 from collections import Counter
 
+from cells import CELL_STORIES, CellSchedule, CellStory
 from kinds import KindSchedule
-from rules import CONDITIONS, KIND_RULES, RULES, LawBroken, switched_off
+from rules import CELL_RULES, CONDITIONS, KIND_RULES, RULES, LawBroken, switched_off
 from scenarios import SCENARIOS, Scenario
 from schedule import Schedule
 
+ALL_RULES = [*RULES, *CONDITIONS, *KIND_RULES, *CELL_RULES]
+
 
 def play(seed, tell=False):
-    """`seed` is a number, "kinds-" and a number, or the name of a scenario."""
+    """`seed` is a number, "kinds-" or "cells-" and a number, or the name of a scenario."""
+    if seed in CELL_STORIES:
+        return CellStory(seed, tell).run()
+    if str(seed).startswith("cells-"):
+        return CellSchedule(int(seed.removeprefix("cells-")), tell).run()
     if str(seed).startswith("kinds-"):
         return KindSchedule(int(seed.removeprefix("kinds-")), tell).run()
     return (Scenario(seed, tell) if seed in SCENARIOS else Schedule(int(seed), tell)).run()
@@ -21,17 +28,21 @@ def of_kinds(numbers):
     return [f"kinds-{number}" for number in numbers]
 
 
+def of_cells(numbers):
+    return [f"cells-{number}" for number in numbers]
+
+
 def run(options):
     seen, failed = Counter(), 0
     numbers = range(options.first, options.first + options.seeds)
-    for seed in [*numbers, *of_kinds(numbers)]:
+    for seed in [*numbers, *of_kinds(numbers), *of_cells(numbers)]:
         try:
             seen += play(seed)
         except LawBroken as broken:
             failed += 1
             print(f"seed {seed}:", *broken.args)
     print(", ".join(f"{number} {event}" for event, number in sorted(seen.items())))
-    print(f"{failed} of {2 * options.seeds} schedules broke a law")
+    print(f"{failed} of {3 * options.seeds} schedules broke a law")
     return not failed
 
 
@@ -58,11 +69,13 @@ def is_noticed(name, seeds):
 
 
 def seeds_for(name, numbers):
+    if name in CELL_RULES:
+        return [name] if name in CELL_STORIES else of_cells(numbers)
     return [name] if name in SCENARIOS else of_kinds(numbers) if name in KIND_RULES else numbers
 
 
 def mutate(options):
-    names = options.off or [*RULES, *CONDITIONS, *KIND_RULES]
+    names = options.off or ALL_RULES
     return all([is_noticed(name, seeds_for(name, range(options.seeds))) for name in names])
 
 
@@ -85,10 +98,9 @@ def main():
     mutating = commands.add_parser("mutate", help="switches off one rule or condition at a time; a law must break")
     mutating.add_argument("--seeds", type=int, default=1000, help="how many schedules to try for each")
     telling = commands.add_parser("story", help="prints one schedule, step by step")
-    telling.add_argument("seed", help="a number, kinds-NUMBER, or the name of a scenario")
+    telling.add_argument("seed", help="a number, kinds-NUMBER, cells-NUMBER, or the name of a scenario")
     for command in (mutating, telling):
-        command.add_argument("--off", nargs="+", default=[], choices=[*RULES, *CONDITIONS, *KIND_RULES],
-                             metavar="RULE")
+        command.add_argument("--off", nargs="+", default=[], choices=ALL_RULES, metavar="RULE")
     options = parser.parse_args()
     return {"run": run, "mutate": mutate, "story": story}[options.command](options)
 

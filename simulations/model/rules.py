@@ -51,6 +51,21 @@ KIND_RULES = {
     "remove-after-id": "The tombstone of a comment is not older than the comment's id.",
 }
 
+CELL_RULES = {
+    "refuse-foreign": "A node refuses the taps of users that are not in its range.",
+    "read-names-range": "A node answers a gateway only for exactly the range that the gateway expects.",
+    "count-registers": "While its columns count other users too, a node counts its registers.",
+    "fence-drained": "A member writes no note while a tap that passed an older map is under way.",
+    "notes-name-members": "A note counts only for the active members that its writer knew.",
+    "notes-name-lost-logs": "A note counts only at a node that has as much of the retired members' logs.",
+    "cut-by-all": "A node cuts only when all members have noted that they have everything.",
+    "give-up-by-all": "The map is taken back only when all members have noted that they will not cut.",
+    "table-of-own-half": "A node never merges the member table of the other half.",
+    "all-know-the-cut": "Dropping begins when all members of the own half have noted the cut.",
+    "drop-without-credits": "A dropped register becomes a tombstone without credits, which needs no settling.",
+    "end-by-all": "Nodes go back to their columns when all members have all that the dropping has written.",
+}
+
 # Without one of these, a law promises more than the design keeps. The schedule that fails then shows why.
 CONDITIONS = {
     "if-receipt-arrived": "A retry changes nothing only at a node that has the first attempt's record.",
@@ -67,7 +82,7 @@ switched_off = set()
 
 
 def rule(name):
-    assert name in RULES or name in KIND_RULES, name
+    assert name in RULES or name in KIND_RULES or name in CELL_RULES, name
     return name not in switched_off
 
 

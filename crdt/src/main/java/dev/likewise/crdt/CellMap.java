@@ -84,6 +84,10 @@ public final class CellMap {
         this.cells = List.copyOf(found);
     }
 
+    static boolean isName(String cell) {
+        return NAME.matcher(cell).matches();
+    }
+
     /** Merges some entries into a map. */
     public static CellMap of(List<Entry> entries) {
         SortedMap<String, Entry> merged = new TreeMap<>();

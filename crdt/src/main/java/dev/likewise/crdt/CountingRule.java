@@ -92,6 +92,14 @@ public final class CountingRule {
     }
 
     /**
+     * Removes a register that belongs to another cell now. The tombstone has no credits, so each replica takes its own
+     * credit back, and it does no harm if two replicas drop the same register (ADR 0038).
+     */
+    public static Register drop(Register old, Stamp stamp) {
+        return new Register(stamp, false, Credits.NONE, stamp.time(), old.body().removed());
+    }
+
+    /**
      * The last time that belongs to a register; a new tap must be later. A tombstone with credits also owns the time
      * after its stamp. {@link #settle} uses that time, so it never wins over a tap.
      */

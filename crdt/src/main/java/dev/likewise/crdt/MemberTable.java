@@ -79,6 +79,19 @@ public final class MemberTable {
         return isRetired(id) ? active().stream().findFirst().orElse(id) : id;
     }
 
+    /** Whether a cell has left this cluster in a division. */
+    public boolean hasLeft(String cell) {
+        return members.values().stream()
+                .anyMatch(member -> member.left() && member.cell().equals(cell));
+    }
+
+    /** This table after a cell has left: all its members are retired here, at once. */
+    public MemberTable without(String cell) {
+        NavigableMap<ReplicaId, Member> changed = new TreeMap<>(members);
+        changed.replaceAll((id, member) -> member.cell().equals(cell) ? member.asLeft() : member);
+        return new MemberTable(changed);
+    }
+
     /** The retired replicas, sorted. */
     public Set<ReplicaId> retired() {
         return ids(true);

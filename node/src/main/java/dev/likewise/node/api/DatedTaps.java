@@ -29,7 +29,12 @@ public final class DatedTaps {
      *     changes nothing.
      */
     public static List<TapResult> write(Taps taps, List<Dated> all) throws InterruptedException {
-        return submit(taps, all.stream().map(Pending::new).toList());
+        return submit(taps, all.stream().map(tap -> new Pending(tap, false)).toList());
+    }
+
+    /** As {@link #write}, for removals of registers that belong to another cell now. They are no user's unlikes. */
+    public static void drop(Taps taps, List<Dated> all) throws InterruptedException {
+        submit(taps, all.stream().map(tap -> new Pending(tap, true)).toList());
     }
 
     /** As {@link #write}, for changes that depend on their registers. They get the time of day. */
@@ -72,13 +77,21 @@ public final class DatedTaps {
         private static final Executor AT_ONCE = Runnable::run;
 
         private final CompletableFuture<TapResult> result = new CompletableFuture<>();
+        private final boolean drops;
 
         Pending(RegisterKey key, Change change) {
             super(TapRequest.plain(key, true, TapRequest.Age.now()), Optional.of(change));
+            this.drops = false;
         }
 
-        Pending(Dated tap) {
+        Pending(Dated tap, boolean drops) {
             super(tap);
+            this.drops = drops;
+        }
+
+        @Override
+        public boolean drops() {
+            return drops;
         }
 
         @Override

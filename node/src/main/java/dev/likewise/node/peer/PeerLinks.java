@@ -255,6 +255,11 @@ public final class PeerLinks implements Retirements {
         onLoop(() -> gossip.retire(clock.get(), replica));
     }
 
+    /** Cuts the links to another cell for ever, see {@link Gossip#part}. Does not wait for the result. */
+    public void part(String cell) {
+        onLoop(() -> gossip.part(clock.get(), cell));
+    }
+
     /** All peers and configured addresses, as of at most four ticks ago. */
     public List<PeerStatus> status() {
         return status;

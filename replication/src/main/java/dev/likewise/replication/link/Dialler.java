@@ -59,6 +59,7 @@ final class Dialler {
     private final RandomGenerator jitter;
     private final List<String> configured;
     private final NavigableMap<String, Target> targets = new TreeMap<>();
+    private Set<String> skipped = Set.of();
 
     Dialler(GossipSettings settings, RandomGenerator jitter) {
         this.minMillis = settings.redialMinMillis();
@@ -68,14 +69,26 @@ final class Dialler {
         setMemberAddresses(Set.of());
     }
 
+    /** Sets the configured addresses that {@link #setMemberAddresses} leaves out, unless a member has them. */
+    void skip(Set<String> addresses) {
+        skipped = addresses;
+    }
+
+    /** The address of a link, if this node has dialled it. */
+    Optional<String> address(long link) {
+        return of(link).map(target -> target.address);
+    }
+
     /** Sets the addresses to dial besides the configured ones. Forgets other addresses unless they are in use. */
     void setMemberAddresses(Set<String> addresses) {
-        configured.forEach(address -> targets.computeIfAbsent(address, Target::new));
+        List<String> wanted = configured.stream()
+                .filter(address -> !skipped.contains(address))
+                .toList();
+        wanted.forEach(address -> targets.computeIfAbsent(address, Target::new));
         addresses.forEach(address -> targets.computeIfAbsent(address, Target::new));
         targets.values()
-                .removeIf(target -> target.dialling < 0
-                        && !addresses.contains(target.address)
-                        && !configured.contains(target.address));
+                .removeIf(target ->
+                        target.dialling < 0 && !addresses.contains(target.address) && !wanted.contains(target.address));
     }
 
     /** The targets to dial now. {@code connected} holds the peers whose link is up. */

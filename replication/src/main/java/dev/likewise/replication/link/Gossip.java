@@ -51,6 +51,8 @@ public final class Gossip {
 
     /** The configured addresses whose node has not been met yet. */
     private final Set<String> unmet;
+    /** The addresses at which a cell that has left has answered. The setting {@code peer} may still name them. */
+    private final Set<String> apart = new TreeSet<>();
 
     private Optional<FormerLives> formerLives = Optional.empty();
     private String health = "";
@@ -171,7 +173,7 @@ public final class Gossip {
         }
         Optional<Handshake.Refused> refused = handshake.check(hello, members.table());
         if (refused.isPresent()) {
-            refuse(now, link, refused.get().code(), refused.get().reason());
+            refuse(now, link, refused.get());
             return;
         }
         ReplicaId peer = ReplicaId.parse(hello.getReplica());
@@ -195,16 +197,20 @@ public final class Gossip {
         // These two calls throw if the report is malformed, so they come before any other change.
         MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         link.take(now, report);
+        if (partsFrom(now, link, merged)) {
+            return;
+        }
         takeMembers(now, merged.with(peer, Member.UNKNOWN));
         if (members.table().isRetired(peer)) {
-            refuse(now, link, Refusal.Code.RETIRED, Handshake.retired(peer));
+            refuse(now, link, Handshake.retired(peer, members.table()));
             return;
         }
         members.table().get(peer).gossip().forEach(unmet::remove);
         links.to(peer).ifPresent(older -> drop(now, older, "replaced by a newer one"));
         links.markUp(link);
         dialler.succeeded(link.id);
-        region.up(now, peer, frame -> driver.write(link.id, frame), link.heard.views());
+        boolean ofOwnCell = members.table().get(peer).cell().equals(members.cell());
+        region.up(now, peer, ofOwnCell, frame -> driver.write(link.id, frame), link.heard.views());
         for (int shard = 0; shard < settings.placement().shards(); shard++) {
             driver.deliver(shard, new Input.PeerUp(peer, link.heard.view(shard)));
         }
@@ -214,6 +220,9 @@ public final class Gossip {
     private void report(Now now, Link link, Report report) {
         MemberTable merged = Frames.merge(members.table(), report.getMembersList());
         List<Integer> shards = link.take(now, report);
+        if (partsFrom(now, link, merged)) {
+            return;
+        }
         takeMembers(now, merged);
         if (!links.isUp(link)) {
             return;
@@ -224,23 +233,52 @@ public final class Gossip {
         }
     }
 
+    /**
+     * Ends a link to the other half of a division. That half's table calls this node retired, so it is never merged. If
+     * this node has not known of the cut, it learns it here.
+     *
+     * @param merged the own table and the peer's
+     * @return whether the link has ended
+     */
+    private boolean partsFrom(Now now, Link link, MemberTable merged) {
+        Member peer = merged.get(link.peer());
+        if (!merged.hasLeft(members.cell()) && !merged.hasLeft(peer.cell())) {
+            return false;
+        }
+        refuse(now, link, Handshake.apart(link.peer()));
+        members.take(members.table().with(link.peer(), peer));
+        part(now, peer.cell());
+        return true;
+    }
+
+    /** Cuts the links to another cell for ever, and retires its members here. The peers learn it as a retirement. */
+    public void part(Now now, String cell) {
+        if (!cell.equals(members.cell())) {
+            takeMembers(now, members.table().without(cell));
+        }
+    }
+
     private void takeMembers(Now now, MemberTable merged) {
         members.take(merged);
         members.news().ifPresent(table -> {
             driver.membersChanged(table);
             for (ReplicaId retired : table.retired()) {
-                links.to(retired)
-                        .ifPresent(link -> refuse(now, link, Refusal.Code.RETIRED, Handshake.retired(retired)));
+                links.to(retired).ifPresent(link -> refuse(now, link, Handshake.retired(retired, table)));
             }
         });
+    }
+
+    private void refuse(Now now, Link link, Handshake.Refused why) {
+        refuse(now, link, why.code(), why.reason());
     }
 
     private void refuse(Now now, Link link, Refusal.Code code, String detail) {
         String reason = oneLine(detail);
         if (code == Refusal.Code.SELF) {
             dialler.markSelf(link.id).ifPresent(unmet::remove);
-        }
-        if (code != Refusal.Code.DUPLICATE && code != Refusal.Code.SELF) {
+        } else if (code == Refusal.Code.APART) {
+            dialler.address(link.id).ifPresent(apart::add);
+        } else if (code != Refusal.Code.DUPLICATE) {
             driver.note(new LinkEvent(LinkEvent.Kind.REFUSED, name(link), reason));
         }
         driver.write(link.id, Frames.refusal(code, reason));
@@ -256,11 +294,14 @@ public final class Gossip {
         }
         if (refusal.getCode() == Refusal.Code.SELF) {
             dialler.markSelf(link.id).ifPresent(unmet::remove);
-        } else if (refusal.getCode() != Refusal.Code.DUPLICATE) {
+        } else if (refusal.getCode() != Refusal.Code.DUPLICATE && refusal.getCode() != Refusal.Code.APART) {
             driver.note(new LinkEvent(LinkEvent.Kind.REFUSED_BY_PEER, name(link), reason));
         }
         drop(now, link, "refused by the peer: " + reason);
         doubtIfCopied(refusal.getCode());
+        if (refusal.getCode() == Refusal.Code.APART && link.peer() != null) {
+            part(now, members.table().get(link.peer()).cell());
+        }
     }
 
     private void doubtIfCopied(Refusal.Code code) {
@@ -352,6 +393,9 @@ public final class Gossip {
             // All peers would refuse this replica.
             return;
         }
+        members.ofThoseWhoLeft().forEach(apart::add);
+        unmet.removeAll(apart);
+        dialler.skip(apart);
         dialler.setMemberAddresses(members.dialable());
         for (Dialler.Target target : dialler.due(now.ticks(), links.peers())) {
             if (!isConnected(target.address)) {

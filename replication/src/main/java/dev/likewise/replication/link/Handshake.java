@@ -59,7 +59,7 @@ final class Handshake {
             return refused(Refusal.Code.SELF, "this is the same replica, " + self);
         }
         if (members.isRetired(peer)) {
-            return refused(Refusal.Code.RETIRED, retired(peer));
+            return Optional.of(retired(peer, members));
         }
         return Optional.empty();
     }
@@ -69,9 +69,15 @@ final class Handshake {
         return "another node runs as " + self + " too, on a copy of its disk; both start over";
     }
 
-    /** The reason for refusing a retired replica. */
-    static String retired(ReplicaId peer) {
-        return "replica " + peer + " is retired";
+    /** Refuses a retired replica. One whose cell has left lives on, so it must not hear that it is retired. */
+    static Refused retired(ReplicaId peer, MemberTable members) {
+        return members.get(peer).left()
+                ? apart(peer)
+                : new Refused(Refusal.Code.RETIRED, "replica " + peer + " is retired");
+    }
+
+    static Refused apart(ReplicaId peer) {
+        return new Refused(Refusal.Code.APART, "replica " + peer + " is in another cell since a division");
     }
 
     private static Optional<Refused> refused(Refusal.Code code, String reason) {

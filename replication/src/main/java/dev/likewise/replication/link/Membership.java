@@ -6,6 +6,7 @@ import dev.likewise.crdt.ReplicaId;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The member table that this node reports. Only this node decides about its own addresses in it. */
 final class Membership {
@@ -34,7 +35,23 @@ final class Membership {
         // Each tick calls this with an unchanged table.
         if (!merged.equals(table)) {
             table = withOwn(merged);
+            // A member may become known after its cell has left.
+            table.asMap().values().stream()
+                    .filter(Member::left)
+                    .map(Member::cell)
+                    .distinct()
+                    .forEach(cell -> table = table.without(cell));
         }
+    }
+
+    /** The cell of this node. */
+    String cell() {
+        return addresses.cell();
+    }
+
+    /** The addresses of the members whose cells have left. */
+    Stream<String> ofThoseWhoLeft() {
+        return table.asMap().values().stream().filter(Member::left).flatMap(member -> member.gossip().stream());
     }
 
     /** The table, if it has changed since the last call or since the start. */
@@ -63,10 +80,13 @@ final class Membership {
 
     /** The own entry. If the table has other addresses, raises the version, unless it is already the largest. */
     private static Member aged(Member known, Member now) {
-        boolean same = known.gossip().equals(now.gossip()) && known.http().equals(now.http());
+        boolean same = known.gossip().equals(now.gossip())
+                && known.http().equals(now.http())
+                && known.cell().equals(now.cell());
         if (same || known.addressVersion() == Long.MAX_VALUE) {
             return known;
         }
-        return new Member(known.addressVersion() + 1, now.gossip(), now.http(), known.retired());
+        return new Member(
+                known.addressVersion() + 1, now.gossip(), now.http(), known.retired(), now.cell(), known.left());
     }
 }

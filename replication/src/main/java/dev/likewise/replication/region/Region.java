@@ -112,6 +112,12 @@ public final class Region {
     /** A sibling, for as long as one link to it is up. */
     static final class Sibling {
         final ReplicaId id;
+        /**
+         * A node of another cell refuses this cell's users, and drops their taps after the division. So it is no home,
+         * and its disk does not count. It only exchanges receipts.
+         */
+        final boolean ofOwnCell;
+
         final Consumer<Frame> link;
         long clockOffsetMicros;
         Standing heard = Standing.getDefaultInstance();
@@ -129,8 +135,9 @@ public final class Region {
         /** It has let a request wait too long, and has sent no {@link Standing} since. */
         boolean silent;
 
-        Sibling(ReplicaId id, Consumer<Frame> link) {
+        Sibling(ReplicaId id, boolean ofOwnCell, Consumer<Frame> link) {
             this.id = id;
+            this.ofOwnCell = ofOwnCell;
             this.link = link;
         }
 
@@ -311,7 +318,9 @@ public final class Region {
         for (Sibling sibling : siblings.values()) {
             sibling.inSync = shards.stream().allMatch(acks -> acks.isInSync(sibling.id));
             tell(now, sibling);
-            current.add(new SiblingStatus(sibling.id.toString(), sibling.heard.getServing(), sibling.inSync));
+            if (sibling.ofOwnCell) {
+                current.add(new SiblingStatus(sibling.id.toString(), sibling.heard.getServing(), sibling.inSync));
+            }
             if (sibling.canBeHome(serving)) {
                 nodes.add(sibling.id);
                 lags |= sibling.heard.getYouLag();
@@ -331,12 +340,13 @@ public final class Region {
 
     private void tell(Now now, Sibling sibling) {
         Standing said = sibling.said;
-        boolean news = said.getNumber() == 0 || said.getServing() != serving || said.getYouLag() == sibling.inSync;
+        boolean lags = sibling.ofOwnCell && !sibling.inSync;
+        boolean news = said.getNumber() == 0 || said.getServing() != serving || said.getYouLag() != lags;
         if (news || now.ticks() - sibling.saidAt >= settings.heartbeatMillis()) {
             sibling.said = Standing.newBuilder()
                     .setNumber(said.getNumber() + 1)
                     .setServing(serving)
-                    .setYouLag(!sibling.inSync)
+                    .setYouLag(lags)
                     .build();
             sibling.saidAt = now.ticks();
             sibling.link.accept(Frame.newBuilder().setStanding(sibling.said).build());
@@ -346,9 +356,9 @@ public final class Region {
     // Calls from Gossip. Each one ignores a peer that is no sibling.
 
     /** A link is up. {@code views} are the peer's shards, by number. */
-    public void up(Now now, ReplicaId peer, Consumer<Frame> link, List<PeerView> views) {
+    public void up(Now now, ReplicaId peer, boolean ofOwnCell, Consumer<Frame> link, List<PeerView> views) {
         if (peer.isSiblingOf(self)) {
-            Sibling sibling = new Sibling(peer, link);
+            Sibling sibling = new Sibling(peer, ofOwnCell, link);
             sibling.receipts = receipts.map(disk -> new ReceiptExchange(self, peer, link, host::views, disk));
             siblings.put(peer, sibling);
             reported(now, peer, views, 0);
@@ -384,7 +394,8 @@ public final class Region {
 
     /** A peer has these positions of a shard on its disk. */
     public void acknowledged(Now now, ReplicaId peer, int shard, VersionVector applied) {
-        if (siblings.containsKey(peer)) {
+        Sibling sibling = siblings.get(peer);
+        if (sibling != null && sibling.ofOwnCell) {
             shards.get(shard).acknowledged(peer, applied.of(self), now.ticks());
         }
     }

@@ -160,7 +160,8 @@ public sealed interface Input {
         /** The register that this tap makes of the old one; empty if the tap writes nothing. */
         public final Optional<Register> apply(Register old, Stamp stamp) {
             if (dated.isPresent()) {
-                return Optional.of(dated.get().apply(old, stamp));
+                return Optional.of(
+                        drops() ? CountingRule.drop(old, stamp) : dated.get().apply(old, stamp));
             }
             return change.isPresent()
                     ? change.get().apply(old, stamp)
@@ -182,6 +183,11 @@ public sealed interface Input {
         /** If false, the tap leaves the register alone. It only stores its receipt, and waits for durability. */
         public boolean writes() {
             return true;
+        }
+
+        /** Whether this dated tap is no unlike, but {@linkplain CountingRule#drop drops} another cell's register. */
+        public boolean drops() {
+            return false;
         }
 
         /** The receipt to store with the tap. The replica calls this during the step, unless it refuses the tap. */

@@ -107,7 +107,7 @@ final class LocalTaps {
             return result(step, tap, Kind.CLOCK_REFUSED, old, old);
         }
         int moved = counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
-        if (tap.key().isBase()) {
+        if (tap.key().isBase() || tap.drops()) {
             log.rewrite(tap.key(), register, moved);
         } else {
             log.tap(tap.key(), register, moved);

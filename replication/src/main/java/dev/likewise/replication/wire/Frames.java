@@ -347,6 +347,8 @@ public final class Frames {
                 .addAllGossip(member.gossip())
                 .addAllHttp(member.http())
                 .setRetired(member.retired())
+                .setCell(member.cell().equals(Member.MAIN_CELL) ? "" : member.cell())
+                .setLeft(member.left())
                 .build();
     }
 
@@ -360,7 +362,9 @@ public final class Frames {
                             entry.getAddressVersion(),
                             addresses(entry.getGossipList()),
                             addresses(entry.getHttpList()),
-                            entry.getRetired()));
+                            entry.getRetired(),
+                            entry.getCell().isEmpty() ? Member.MAIN_CELL : entry.getCell(),
+                            entry.getLeft()));
         }
         return merged;
     }

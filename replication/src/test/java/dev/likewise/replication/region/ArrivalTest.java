@@ -68,7 +68,7 @@ class ArrivalTest {
     }
 
     private void link(VersionVector applied, boolean youLag) {
-        region.up(now(), SIBLING, sent::add, report(applied));
+        region.up(now(), SIBLING, true, sent::add, report(applied));
         standing(youLag);
     }
 
@@ -188,7 +188,7 @@ class ArrivalTest {
 
     @Test
     void anOlderVersionIsNotAskedForReceipts() {
-        region.up(now(), SIBLING, sent::add, report(NOTHING));
+        region.up(now(), SIBLING, true, sent::add, report(NOTHING));
         pass(1);
         assertThat(over).isNull();
         region.reported(now(), SIBLING, report(NOTHING), 0);
@@ -202,6 +202,7 @@ class ArrivalTest {
         region.up(
                 now(),
                 SIBLING,
+                true,
                 sent::add,
                 List.of(new PeerView(NOTHING, NOTHING, HybridTimestamp.ZERO, true, Set.of(), true)));
         standing(true);

@@ -90,7 +90,7 @@ class RegionTest {
 
     private void link(ReplicaId... peers) {
         for (ReplicaId peer : peers) {
-            region.up(at(0), peer, sent.computeIfAbsent(peer, first -> new ArrayList<>())::add, upToDate());
+            region.up(at(0), peer, true, sent.computeIfAbsent(peer, first -> new ArrayList<>())::add, upToDate());
             says(peer, true, false);
         }
     }
@@ -342,7 +342,7 @@ class RegionTest {
 
     @Test
     void aSiblingOfTheVersionBeforeIsASecondDiskButNoHome() {
-        region.up(at(0), B, frame -> {}, upToDate());
+        region.up(at(0), B, true, frame -> {}, upToDate());
         tap(0, "u");
         region.acknowledged(at(1), B, 0, has(1));
         assertThat(host.answers).containsExactly("u region");

@@ -2532,6 +2532,82 @@ paths:
           $ref: "#/components/responses/TryAgain"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/admin/division:
+    get:
+      operationId: getDivision
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: How far the division of this node's cell has come, and what it waits for.
+      responses:
+        "200":
+          description: the division as this node sees it
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Division"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/cells:divide:
+    post:
+      operationId: divideCell
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Give the upper half of this cell's users to a new cell, whose nodes have joined.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewCell"
+      responses:
+        "200":
+          description: the new map is durable on this node, and the division goes on by itself
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Division"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/cells:give-up:
+    post:
+      operationId: giveUpDivision
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: Ask all members to give the division up. This succeeds unless one has cut its links already.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "200":
+          description: the order is durable on this node; the map changes when all members have agreed
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Division"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/admin/backup:
     post:
       operationId: backUp
@@ -4332,6 +4408,46 @@ components:
           type: integer
         bytes_out:
           type: integer
+    NewCell:
+      type: object
+      required: [into, urls]
+      additionalProperties: false
+      properties:
+        into:
+          type: string
+          pattern: "^[a-z0-9-]{1,32}$"
+          description: the setting cell of the new nodes
+        urls:
+          type: array
+          minItems: 1
+          maxItems: 32
+          description: the admin port of each new node, as gateways reach it
+          items:
+            type: string
+    Division:
+      type: object
+      required: [step, from, into, waits_for, scanned, idle_seconds]
+      properties:
+        step:
+          type: string
+          enum: [none, handing-over, dropping, ending, giving-up]
+        from:
+          type: string
+          description: the cell that divides; empty if none does
+        into:
+          type: string
+          description: the new cell; empty if none divides
+        waits_for:
+          type: array
+          description: one sentence for each thing that this node waits for
+          items:
+            type: string
+        scanned:
+          type: integer
+          description: how many registers the dropping has read, at the member that has come furthest
+        idle_seconds:
+          type: integer
+          description: for how long no member has come further
     Retired:
       type: object
       required: [replica, known_by, safe]
@@ -4555,6 +4671,7 @@ components:
             - /problems/conflict
             - /problems/audit-running
             - /problems/retire-elsewhere
+            - /problems/division-refused
             - /problems/backup-running
             - /problems/backup-refused
             - /problems/events-gone

@@ -226,6 +226,15 @@ groups:
           summary: "{{ $labels.instance }} has not audited all its data for {{ $value | humanizeDuration }}"
           description: "No damage is known, but damage would stay unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
           runbook_url: docs/operations.md#likewiseauditoverdue
+      - alert: LikewiseDivisionStuck
+        expr: likewise_division_idle_seconds > 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the division of the cell of {{ $labels.instance }} has not come further for {{ $value | humanizeDuration }}"
+          description: "Both halves serve their users, and counts are right. See what the division waits for. Bring that member back, or retire it if its disk is lost."
+          runbook_url: docs/operations.md#likewisedivisionstuck
       - alert: LikewiseDigestMismatch
         expr: increase(likewise_digest_mismatches_total[15m]) > 0
         labels:

@@ -67,3 +67,23 @@ tests:
               summary: 'us-1 has not audited all its data for 2h 16m 40s'
               description: "No damage is known, but damage would stay unnoticed. Start an audit. If audits take too long, raise audit-rows-per-second."
               runbook_url: docs/operations.md#likewiseauditoverdue
+  - name: a division that does not come further
+    interval: 1m
+    input_series:
+      - series: 'likewise_division_idle_seconds{instance="us-1"}'
+        values: '0+60x30'
+      - series: 'likewise_division_idle_seconds{instance="eu-1"}'
+        values: '4x30'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: LikewiseDivisionStuck
+      - eval_time: 20m
+        alertname: LikewiseDivisionStuck
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'the division of the cell of us-1 has not come further for 20m 0s'
+              description: "Both halves serve their users, and counts are right. See what the division waits for. Bring that member back, or retire it if its disk is lost."
+              runbook_url: docs/operations.md#likewisedivisionstuck

@@ -57,6 +57,13 @@ public final class MemberTable {
         return false;
     }
 
+    /** How many other active members have a replica's region and its cell. Only these keep its taps for good. */
+    public long siblingsInCell(ReplicaId id) {
+        return active().stream()
+                .filter(other -> other.isSiblingOf(id) && get(other).cell().equals(get(id).cell()))
+                .count();
+    }
+
     /** The replicas that are not retired, sorted. */
     public Set<ReplicaId> active() {
         return ids(false);

@@ -2,6 +2,7 @@ package dev.likewise.node;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Faults;
 import dev.likewise.node.api.NodeView;
@@ -188,6 +189,10 @@ public final class Node implements AutoCloseable {
 
     public Erasures erasures() {
         return instance.backend().erasures();
+    }
+
+    public Divisions divisions() {
+        return instance.backend().divisions();
     }
 
     public LocalCell cell() {

@@ -14,6 +14,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.audit.AuditedNode;
 import dev.likewise.node.audit.Auditor;
+import dev.likewise.node.cell.Division;
 import dev.likewise.node.cell.LocalCell;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.DataHome;
@@ -92,6 +93,7 @@ final class NodeInstance implements AutoCloseable {
     private final SystemClock clock = new SystemClock();
     private final Engine engine;
     private final LocalCell cell;
+    private final Division division;
     private final PeerLinks links;
     private final SiblingLinks siblings;
     private final SiblingReceipts receipts;
@@ -136,7 +138,6 @@ final class NodeInstance implements AutoCloseable {
                 home::reopen);
         cell = new LocalCell(config.settings().node().cell(), config.placement(), engine);
         engine.watchCommits(cell);
-        tapRecovery = new TapRecovery(home, engine);
         backups = new StoreBackups(
                 home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
         eraser = new Eraser(config, engine, cell, home.files(), clock);
@@ -150,6 +151,8 @@ final class NodeInstance implements AutoCloseable {
         founder = new LoneFounder(self, engine.members(), !joining, engine::views);
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox());
+        division = new Division(cell, engine, links, clock, this::recoversTaps);
+        tapRecovery = new TapRecovery(home, engine, division::handsOver);
         siblings = new SiblingLinks(
                 config.siblings(),
                 config.placement().shards(),
@@ -204,10 +207,15 @@ final class NodeInstance implements AutoCloseable {
                 backups,
                 eraser,
                 cell,
+                division,
                 config.settings().access().chaos() ? Optional.of(new LocalFaults()) : Optional.empty(),
                 config.effective(),
                 new Observed(counters, metrics.requests(), metrics, engine.hotPosts()),
                 Clock.systemUTC());
+    }
+
+    private boolean recoversTaps() {
+        return tapRecovery.isDue();
     }
 
     private Sources sources(NodeView view, HttpCounters counters) {
@@ -217,6 +225,7 @@ final class NodeInstance implements AutoCloseable {
                 siblings,
                 counters,
                 auditor,
+                division,
                 config.settings().audit().everyMillis(),
                 () -> (RocksNodeStore) engine.store(),
                 home.files().dir(),
@@ -304,6 +313,7 @@ final class NodeInstance implements AutoCloseable {
         boolean joins = joining;
         engine.start();
         cell.load();
+        division.requireOwnHalf();
         http = NodeHttp.start(HttpSettings.of(config), backend, regions.map(each -> (Neighbours) each));
         Optional<InetSocketAddress> redisPort = config.settings().node().redis();
         if (redisPort.isPresent()) {
@@ -326,6 +336,7 @@ final class NodeInstance implements AutoCloseable {
         siblings.arrive(this::arrived, joining ? 0 : ARRIVAL_MILLIS);
         auditor.start();
         eraser.start();
+        division.start();
         watch.start();
         warnings.start();
         health.start(Addresses.advertised(adminAddress()));
@@ -410,7 +421,7 @@ final class NodeInstance implements AutoCloseable {
         Gossip gossip = new Gossip(
                 config.gossip(),
                 engine.self(),
-                new Member(0, List.of(link), List.of(url), false),
+                new Member(0, List.of(link), List.of(url), false, cell.name(), false),
                 engine.members(),
                 engine::views,
                 new SplittableRandom(),
@@ -530,6 +541,7 @@ final class NodeInstance implements AutoCloseable {
         tapRecovery.close();
         backups.close();
         eraser.close();
+        division.close();
         auditor.close();
         links.stop(LINKS_STOP_MILLIS);
         receipts.close();

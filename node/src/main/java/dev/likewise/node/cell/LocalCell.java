@@ -16,7 +16,6 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,6 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
     private final ShardPlacement placement;
     private final Engine engine;
     private volatile State state = new State(StoredMap.NONE, UserRange.ALL, null);
-    private volatile BooleanSupplier linked = () -> false;
 
     /** Give it to {@link Engine#watchCommits}, and call {@link #load} before the first tap. */
     public LocalCell(String name, ShardPlacement placement, Engine engine) {
@@ -204,13 +202,15 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
      * Ends a division: all nodes of this half go back to their columns. Call this only when the links to the other half
      * are cut, and the columns of each node count only this half. Blocks.
      *
+     * @param half the own range in that division. Another node may have ended it and begun the next one meanwhile.
      * @throws NotWrittenException if the node takes no writes now
      */
-    public void divided() {
-        State now = state;
-        if (now.half() != null && !now.range().isEmpty()) {
-            write(new StoredMap(now.stored().map(), name, now.range()));
-        }
+    void divided(UserRange half) {
+        write(new StoredMap(state.stored().map(), name, half));
+    }
+
+    StoredMap stored() {
+        return state.stored();
     }
 
     private void write(StoredMap stored) {
@@ -222,19 +222,13 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
         }
     }
 
-    /** Sets what says whether this node still gets the other half's taps. It must not block. */
-    public void linkedWhile(BooleanSupplier test) {
-        linked = test;
-    }
-
     @Override
     public Optional<Reads> reads(UserRange range) {
         State now = state;
         if (range.equals(now.range())) {
             return Optional.of(now.half() == null ? engine.reads() : new CellReads(engine.reads(), now::half));
         }
-        boolean hasBothHalves = range.equals(now.stored().held()) && linked.getAsBoolean();
-        return hasBothHalves ? Optional.of(engine.reads()) : Optional.empty();
+        return Optional.empty();
     }
 
     /** Reads of the own range, whatever it is at the time of each call. */

@@ -39,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,21 +58,29 @@ public final class TapRecovery implements AutoCloseable {
 
     private final DataHome home;
     private final Engine engine;
+    private final Predicate<RegisterKey> handsOver;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final AtomicReference<Thread> thread = new AtomicReference<>();
 
-    public TapRecovery(DataHome home, Engine engine) {
+    /** @param handsOver whether a register of another cell can still reach that cell from here */
+    public TapRecovery(DataHome home, Engine engine, Predicate<RegisterKey> handsOver) {
+        this.handsOver = handsOver;
         this.home = home;
         this.engine = engine;
     }
 
     /** Starts the thread if there are taps to recover. Call it once. */
     public void start() {
-        if (!home.files().unsent().isEmpty()) {
+        if (isDue()) {
             Thread started = new Thread(this::run, "likewise-retaking");
             thread.set(started);
             started.start();
         }
+    }
+
+    /** Whether some taps are still to be taken again, now or after the join. Reads a file. */
+    public boolean isDue() {
+        return !home.files().unsent().isEmpty();
     }
 
     private void run() {
@@ -121,7 +130,8 @@ public final class TapRecovery implements AutoCloseable {
             boolean any = Erasure.isAnyIn(engine.reads());
             for (LostTaps.Tap tap : taps.get()) {
                 Optional<LostTaps.Tap> left = any ? forgotten.leftOf(tap) : Optional.of(tap);
-                if (left.isEmpty()) {
+                // A map that no member has seen would begin a division that the others know nothing of.
+                if (left.isEmpty() || tap.key().subject().relation() == Relation.CELLS) {
                     report.forgotten();
                 } else if (!batch.take(left.get())) {
                     return false;
@@ -217,6 +227,9 @@ public final class TapRecovery implements AutoCloseable {
         private boolean take(LostTaps.Tap tap) throws InterruptedException {
             room.acquire();
             PendingTap again = new Pending(tap);
+            if (handsOver.test(tap.key())) {
+                again.allowForeign();
+            }
             Accepted accepted;
             while ((accepted = engine.takeAgain(again)) == Accepted.OVERLOADED) {
                 if (failed || stopping.await(1, TimeUnit.MILLISECONDS)) {

@@ -144,6 +144,12 @@ public enum Alert {
             SAFE,
             "No damage is known, but damage would stay unnoticed.",
             "Start an audit. If audits take too long, raise audit-rows-per-second."),
+    DIVISION_STUCK(
+            WARNING,
+            "the division of the cell of {} has not come further for {}",
+            SAFE,
+            "Both halves serve their users, and counts are right.",
+            "See what the division waits for. Bring that member back, or retire it if its disk is lost."),
     CERTIFICATE_ENDS(
             WARNING,
             "the certificate of {} in {} expires in {}",

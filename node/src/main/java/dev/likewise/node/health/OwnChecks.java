@@ -41,6 +41,7 @@ final class OwnChecks {
     private static final double LOG_LAG_SECONDS_MAX = 300;
     private static final double DISK_SHARE_MIN = 0.1;
     private static final double BACKUP_SECONDS_MAX = Duration.ofDays(2).toSeconds();
+    private static final double DIVISION_IDLE_SECONDS_MAX = 600;
     private static final double UNKNOWN_KEYS_MIN = 5;
     private static final double FAILED_REQUESTS_MIN = 20;
     private static final double TAPS_FAILED_SHARE_MAX = 14.4 * 0.001;
@@ -70,6 +71,7 @@ final class OwnChecks {
         facts.notReady().ifPresent(this::notWritable);
         disk();
         damage(now);
+        division();
         siblings(facts);
         otherRegions(facts);
         clocks();
@@ -176,6 +178,14 @@ final class OwnChecks {
         }
     }
 
+    private void division() {
+        double idle = readings.value("likewise_division_idle_seconds").orElse(0);
+        if (idle > DIVISION_IDLE_SECONDS_MAX) {
+            Step look = machine.likewise("see what it waits for:", "cells division");
+            add(Alert.DIVISION_STUCK, "", List.of(look), node, span(idle));
+        }
+    }
+
     /** A sibling without a link is a trouble of the cluster, and {@link ClusterChecks} names it once. */
     private void siblings(Facts facts) {
         List<Step> peers = List.of(machine.likewise("see what the siblings lack:", "peers"));
@@ -186,7 +196,7 @@ final class OwnChecks {
             }
         }
         boolean waits =
-                facts.region().acks().equals("region") && facts.members().hasSiblingOf(facts.self());
+                facts.region().acks().equals("region") && facts.members().siblingsInCell(facts.self()) > 0;
         double alone = siblings.stream().anyMatch(SiblingStatus::inSync)
                 ? share("likewise_taps_durable_total", "durability", "node")
                 : 1;

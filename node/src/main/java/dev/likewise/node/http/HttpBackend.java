@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Backups;
+import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.node.api.Faults;
@@ -38,6 +39,7 @@ public record HttpBackend(
         Backups backups,
         Erasures erasures,
         OwnCell cell,
+        Divisions divisions,
         Optional<Faults> faults,
         SortedMap<String, String> config,
         Observed observed,

@@ -135,11 +135,8 @@ final class LinkMetrics {
     /** The metrics about the other nodes of this region. */
     void writeRegion(MetricWriter out, NodeMetrics.Sources sources) {
 
-        out.gauge("likewise_region_nodes", "Active members of this node's region, with this node.")
-                .is(1
-                        + view.members().active().stream()
-                                .filter(view.self()::isSiblingOf)
-                                .count());
+        out.gauge("likewise_region_nodes", "Active members of this node's region and cell, with this node.")
+                .is(1 + view.members().siblingsInCell(view.self()));
         out.gauge("likewise_siblings_in_sync", "Other nodes of the region that keep up with this node's taps.")
                 .is(view.region().siblings().stream()
                         .filter(Region.SiblingStatus::inSync)

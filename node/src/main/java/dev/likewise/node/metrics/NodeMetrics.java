@@ -2,6 +2,7 @@ package dev.likewise.node.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
@@ -168,6 +169,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
             SiblingLinks siblings,
             HttpCounters counters,
             Audits audits,
+            Divisions divisions,
             long auditEveryMillis,
             Supplier<RocksNodeStore> store,
             Path dir,

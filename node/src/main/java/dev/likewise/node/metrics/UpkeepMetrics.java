@@ -33,6 +33,10 @@ final class UpkeepMetrics {
     void write(MetricWriter out) {
         Instant now = sources.clock().instant();
         audits(out, now);
+        out.gauge(
+                        "likewise_division_idle_seconds",
+                        "Time since a member came further in the division of this cell; 0 if none runs.")
+                .is(sources.divisions().progress().idleSeconds());
         store(out);
         certificates(out, now);
         out.gauge(

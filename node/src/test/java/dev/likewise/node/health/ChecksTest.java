@@ -74,6 +74,7 @@ class ChecksTest {
             _count_drift_posts ? | 0 | 2 | (posts: 2)
             _digest_mismatches_total ? | 0 | 1 | have different likes
             _audit_interval_seconds 100; _audit_age_seconds ? | 200 | 300 | not audited all its data for 5 min
+            _division_idle_seconds ? | 600 | 660 | has not come further for 11 min
             _clock_offset_seconds peer=eu/eu-1 ? | 0.25 | -0.3 | and eu/eu-1 differ by 0.3 s
             _clock_offset_seconds peer=eu/eu-1 0.4; _link_round_trip_seconds peer=eu/eu-1 ? | 0.8 | 0.1 | differ by 0.4 s
             _view_staleness_seconds region=eu ? | 10 | 11 | up to date with eu for 11 s

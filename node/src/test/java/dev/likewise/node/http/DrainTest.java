@@ -141,6 +141,7 @@ class DrainTest {
                     new FakeBackups(),
                     new FakeErasures(),
                     new FakeCell(node),
+                    new FakeDivisions(),
                     Optional.empty(),
                     new TreeMap<>(),
                     Observed.nothing(),

@@ -47,6 +47,7 @@ final class LoadTarget {
                         new FakeBackups(),
                         new FakeErasures(),
                         new FakeCell(node),
+                        new FakeDivisions(),
                         Optional.empty(),
                         new TreeMap<>(),
                         Observed.nothing(),

@@ -27,6 +27,7 @@ final class RunningNode implements AutoCloseable {
     final FakeAudits audits = new FakeAudits();
     final FakeRetirements retirements = new FakeRetirements();
     final FakeBackups backups = new FakeBackups();
+    final FakeDivisions divisions = new FakeDivisions();
     final FakeErasures erasures = new FakeErasures();
     final FakeCell cell = new FakeCell(node);
     /** What was counted. */
@@ -79,6 +80,7 @@ final class RunningNode implements AutoCloseable {
                 backups,
                 erasures,
                 cell,
+                divisions,
                 withFaults ? Optional.of(faults) : Optional.empty(),
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
                 metrics.observed(),

@@ -39,6 +39,7 @@ public final class AdminApi {
                 backend.taps(), backend.cell(), backend.reads(), backend.view(), backend.clock(), pool);
         ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         CellRoutes cells = new CellRoutes(backend.cell(), pool);
+        DivisionRoutes division = new DivisionRoutes(backend.divisions());
         List<RouteSpec> routes = new ArrayList<>(List.of(
                 RouteSpec.get("/v1/admin/top", node::top),
                 RouteSpec.get("/v1/admin/health", node::health),
@@ -48,6 +49,9 @@ public final class AdminApi {
                 RouteSpec.get("/v1/admin/cells", cells::show),
                 RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/cells/{cell}/urls", cells::changeUrls),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/retire", changes::retire),
+                RouteSpec.get("/v1/admin/division", division::show),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:divide", division::divide),
+                RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:give-up", division::giveUp),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
                 RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", moving::importLines),
                 RouteSpec.get("/v1/admin/export", Media.NDJSON, moving::export),

@@ -24,6 +24,7 @@ public enum ProblemType {
     CONFLICT(409, "This does not fit the post or the comment as it is"),
     AUDIT_RUNNING(409, "Another audit is under way"),
     RETIRE_ELSEWHERE(409, "Another node has to be asked"),
+    DIVISION_REFUSED(409, "This does not fit the cell as it is"),
     BACKUP_RUNNING(409, "Another backup is under way"),
     BACKUP_REFUSED(409, "A backup cannot be made there"),
     EVENTS_GONE(410, "The events that come next are not kept any more"),

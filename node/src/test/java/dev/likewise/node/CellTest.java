@@ -220,11 +220,8 @@ class CellTest {
         assertThat(count.apply(LOWER)).isEmpty();
 
         eu.cell().change(TWO);
-        eu.cell().linkedWhile(() -> true);
         assertThat(count.apply(LOWER)).hasValue(102L);
         assertThat(count.apply(UPPER)).isEmpty();
-        assertThat(count.apply(UserRange.ALL)).hasValue(105L);
-        eu.cell().linkedWhile(() -> false);
         assertThat(count.apply(UserRange.ALL)).isEmpty();
 
         eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
@@ -239,6 +236,9 @@ class CellTest {
         List<String> posts = IntStream.range(0, 40).mapToObj(n -> "p" + n).toList();
         List<String> lower = users(LOWER, 100);
         List<String> upper = users(UPPER, 60);
+        // A member that is away keeps the division from its end.
+        join("ap", "a");
+        cluster.stop("ap");
         eu.cell().change(TWO);
         await().atMost(LIMIT).until(() -> us.taps().range().equals(UPPER));
 

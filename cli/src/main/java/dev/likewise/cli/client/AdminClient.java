@@ -3,6 +3,7 @@ package dev.likewise.cli.client;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.CellStatus;
+import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.Health;
@@ -118,6 +119,24 @@ public final class AdminClient implements AutoCloseable {
     public Optional<Answer<CellStatus>> cells() {
         return unlessNotFound(() -> caller.send(get("v1", "admin", "cells"), CellStatus.class))
                 .filter(answer -> answer.value().version() > 0);
+    }
+
+    /** How far the division of the node's cell has come. */
+    public Divisions.Progress division() {
+        return caller.send(get("v1", "admin", "division"), Divisions.Progress.class)
+                .value();
+    }
+
+    /** Begins to give half of the users of the node's cell to a new cell. */
+    public Divisions.Progress divide(String into, List<String> urls) {
+        return caller.send(post("cells:divide", Map.of("into", into, "urls", urls)), Divisions.Progress.class)
+                .value();
+    }
+
+    /** Asks all members to give the division up. */
+    public Divisions.Progress giveUp() {
+        return caller.send(post("cells:give-up", Map.of()), Divisions.Progress.class)
+                .value();
     }
 
     /** Replaces the URLs of the node's own cell in the map. */

@@ -27,7 +27,11 @@ public final class CellsCommand extends ClientCommand {
 
     /** The command with its subcommands. */
     public static CommandLine commandLine(Shell shell) {
-        return new CommandLine(new CellsCommand(shell)).addSubcommand(new Urls(shell));
+        return new CommandLine(new CellsCommand(shell))
+                .addSubcommand(new Urls(shell))
+                .addSubcommand(new DivisionCommand.Divide(shell))
+                .addSubcommand(new DivisionCommand.Show(shell))
+                .addSubcommand(new DivisionCommand.GiveUp(shell));
     }
 
     @Override

@@ -1,15 +1,18 @@
 package dev.likewise.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.LinkFault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -60,6 +63,47 @@ class CellsCommandTest {
                 .mapToObj(n -> n == 0 ? "post,user,date" : "p,u" + n + ",2020-01-01T00:00:00Z")
                 .toList();
         return Files.write(dir.resolve("likes.csv"), lines).toString();
+    }
+
+    @Test
+    void aCellDividesAfterTheFirstTryIsGivenUp() throws IOException {
+        succeeds("import", likes(), "--admin", admin(a));
+        long ofA = TestCluster.count(a, "p");
+        String[] divide = {
+            "cells",
+            "divide",
+            "--into",
+            "c",
+            "--cell-url",
+            "http://c:7080",
+            "--admin",
+            admin(a),
+            "--yes",
+            "--timeout",
+            "10h"
+        };
+        assertThat(CommandRun.withNodes(divide).err()).contains("cell c has no node in eu");
+        Node c = first.start(first.config("eu", "eu-c").with("cell", "c"));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> a.cell().map().equals(c.cell().map()));
+        c.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        a.cell().change(a.cell().map().with("c", a.cell().range().middle(), List.of()));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(succeeds("cells", "division", "--admin", admin(a))
+                                .out())
+                        .contains("cell a divides into c: handing-over", "waits: eu/eu-c/"));
+
+        CommandRun impatient = CommandRun.withNodes("cells", "give-up", "--admin", admin(a), "--timeout", "1s");
+        assertThat(impatient.exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(impatient.err()).contains("giving-up");
+        c.faults().orElseThrow().healLink("eu");
+        await().atMost(Duration.ofSeconds(60)).until(() -> !a.cell().isDividing());
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(succeeds(divide).out()).contains("cell c has 40000000-7fffffff"));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> TestCluster.count(a, "p") + TestCluster.count(c, "p") == ofA);
+        assertThat(TestCluster.count(a, "p")).isLessThan(ofA);
     }
 
     @Test

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
-import dev.likewise.crdt.CountingRule;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
@@ -48,7 +47,8 @@ class DivisionTest {
     private static final int USERS = 6_000;
     private static final List<String> URLS = List.of("http://127.0.0.1:1");
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
-    private static final RegisterKey WORDS = new RegisterKey(new Subject(Relation.COMMENT, "quiet"), "words");
+    private static final RegisterKey WORDS =
+            new RegisterKey(Subject.comments("quiet"), "01f00000-0000-7000-8000-000000000000");
 
     @TempDir
     Path dir;
@@ -189,7 +189,9 @@ class DivisionTest {
         like("eu-a", "quiet", 0, USERS / 3);
         like("us-a", "quiet", USERS / 3, 2 * USERS / 3);
         like("us-b", "quiet", 2 * USERS / 3, USERS);
-        DatedTaps.change(nodes.get("us-a").taps(), Map.of(WORDS, CountingRule.put(1, Body.of(1, new byte[] {42}))));
+        DatedTaps.change(
+                nodes.get("us-a").taps(),
+                Map.of(WORDS, new Comment(Comment.Status.VISIBLE, "u1", "words", "", 0).add(HybridTimestamp.ZERO)));
         DatedTaps.write(
                 nodes.get("us-a").taps(), List.of(new Dated(RegisterKey.base("old"), 70, HybridTimestamp.ofMicros(1))));
         awaitCounts("quiet");

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.http.admin.DumpLine;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,16 @@ final class AdminCases {
     private AdminCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(looks(), cells(), retirements(), backups(), moves(), erasures(), audits(), faults())
+        return Stream.of(
+                        looks(),
+                        cells(),
+                        retirements(),
+                        divisions(),
+                        backups(),
+                        moves(),
+                        erasures(),
+                        audits(),
+                        faults())
                 .flatMap(List::stream);
     }
 
@@ -106,6 +116,31 @@ final class AdminCases {
                 retire.named("a retirement that the disk does not take")
                         .after(running -> running.retirements.failure = "the disk is full")
                         .refused(503, "not-writable"));
+    }
+
+    private static List<ApiCase> divisions() {
+        ApiCase divide = ApiCase.of("a division", "POST", "/v1/admin/cells:divide", "/v1/admin/cells:divide")
+                .sendingJson("{\"into\":\"b\",\"urls\":[\"http://b-eu:7080\"]}");
+        ApiCase giveUp = ApiCase.of("giving up", "POST", "/v1/admin/cells:give-up", "/v1/admin/cells:give-up")
+                .sendingJson("{}");
+        List<ApiCase> all = new ArrayList<>(List.of(
+                look("/v1/admin/division"),
+                divide.named("a division without nodes")
+                        .sendingJson("{\"into\":\"b\",\"urls\":[]}")
+                        .refusedFor("urls"),
+                giveUp.named("giving up with a field")
+                        .sendingJson("{\"into\":\"b\"}")
+                        .refusedFor("into")));
+        for (ApiCase order : List.of(divide, giveUp)) {
+            all.add(order);
+            all.add(order.named("an order that does not fit the cell")
+                    .after(running -> running.divisions.failure = new IllegalStateException("the halves are apart"))
+                    .refused(409, "division-refused"));
+            all.add(order.named("an order that the disk does not take")
+                    .after(running -> running.divisions.failure = new DatedTaps.NotWrittenException("the disk is full"))
+                    .refused(503, "not-writable"));
+        }
+        return all;
     }
 
     private static List<ApiCase> backups() {

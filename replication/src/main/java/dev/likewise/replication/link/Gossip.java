@@ -394,6 +394,11 @@ public final class Gossip {
             return;
         }
         members.ofThoseWhoLeft().forEach(apart::add);
+        for (Dialler.Target target : dialler.targets()) {
+            if (target.peer() != null && members.table().get(target.peer()).left()) {
+                apart.add(target.address);
+            }
+        }
         unmet.removeAll(apart);
         dialler.skip(apart);
         dialler.setMemberAddresses(members.dialable());

@@ -1,6 +1,7 @@
 package dev.likewise.replication.link;
 
 import dev.likewise.crdt.LogPosition;
+import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.VersionVector;
@@ -57,6 +58,7 @@ final class LinkStory {
                         .garbled(TestNode.at(millis), Long.parseLong(words.get(2)), "no frame"));
         commands.put("break", this::breakLink);
         commands.put("stop", words -> get(words.get(1)).gossip.stop(TestNode.at(millis)));
+        commands.put("part", words -> get(words.get(1)).gossip.part(TestNode.at(millis), words.get(2)));
         commands.put("applied", this::applied);
         commands.put("status", this::status);
     }
@@ -87,7 +89,15 @@ final class LinkStory {
                 words.stream().skip(2).filter(word -> !word.contains("=")).toList();
         String cluster = option(words, "cluster", "likes");
         int shards = Integer.parseInt(option(words, "shards", Integer.toString(TestNode.SHARDS)));
-        nodes.put(words.get(1), new TestNode(TestNode.id(words.get(1)), cluster, shards, MemberTable.EMPTY, peers));
+        nodes.put(
+                words.get(1),
+                new TestNode(
+                        TestNode.id(words.get(1)),
+                        cluster,
+                        shards,
+                        MemberTable.EMPTY,
+                        peers,
+                        option(words, "cell", Member.MAIN_CELL)));
     }
 
     private static String option(List<String> words, String name, String otherwise) {
@@ -199,7 +209,9 @@ final class LinkStory {
 
     private static List<String> regions(MemberTable table) {
         return table.asMap().entrySet().stream()
-                .map(entry -> entry.getKey().region() + entry.getValue().gossip())
+                .map(entry -> entry.getKey().region()
+                        + entry.getValue().gossip()
+                        + (entry.getValue().left() ? " left" : entry.getValue().retired() ? " retired" : ""))
                 .toList();
     }
 

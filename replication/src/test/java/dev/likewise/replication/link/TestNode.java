@@ -27,12 +27,16 @@ final class TestNode {
     final Gossip gossip;
 
     TestNode(ReplicaId id, String cluster, int shards, MemberTable members, List<String> peers) {
+        this(id, cluster, shards, members, peers, Member.MAIN_CELL);
+    }
+
+    TestNode(ReplicaId id, String cluster, int shards, MemberTable members, List<String> peers, String cell) {
         this.id = id;
         for (int shard = 0; shard < shards; shard++) {
             views.add(view(shard, VersionVector.EMPTY));
         }
         GossipSettings settings = GossipSettings.standard(cluster, new ShardPlacement(shards, 1), peers);
-        Member addresses = new Member(0, List.of(id.region() + ":7"), List.of(), false);
+        Member addresses = new Member(0, List.of(id.region() + ":7"), List.of(), false, cell, false);
         // Half the jitter: pauses are three quarters of the full ones.
         gossip = new Gossip(
                 settings,

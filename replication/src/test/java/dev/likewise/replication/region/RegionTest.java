@@ -183,6 +183,19 @@ class RegionTest {
     }
 
     @Test
+    void aNodeOfAnotherCellIsNoHomeAndItsDiskDoesNotCount() {
+        region.up(at(0), B, false, sent.computeIfAbsent(B, first -> new ArrayList<>())::add, upToDate());
+        says(B, true, false);
+        assertThat(last(B).getStanding().getYouLag()).isFalse();
+
+        forward(B, C);
+        tap(0, "u");
+
+        assertThat(sent.get(B)).noneMatch(Frame::hasForward);
+        assertThat(host.answers).containsExactly("u node");
+    }
+
+    @Test
     void aSlowThirdNodeDelaysAnAnswerOnlyALittle() {
         link(B, C);
         tap(0, "u");

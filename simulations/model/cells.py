@@ -84,7 +84,9 @@ class Node:
             self.write(("map", entry), Register(time))
 
     def range(self):
-        return ranges(self.entries).get(self.cell, NONE)
+        """A node whose cell has no users serves what cell "a" serves, unless that cell divides."""
+        named = ranges(self.entries)
+        return named.get(self.cell) or (ALL if named["a"] == ALL else NONE)
 
     def held(self):
         """The users whose likes the columns count."""
@@ -405,6 +407,7 @@ CELL_STORIES = {
     "notes-name-lost-logs": "tap 0 3, relay 1 0, lose 0, divide 1, round, round, round",
     "give-up-by-all": f"{READY_TO_CUT}, advance 2, tap 2 3, give_up 0, give_up 0",
     "all-know-the-cut": f"{READY_TO_CUT}, advance 2, advance 2, advance 2, relay 3 2, relay 0 3",
+    "drop-without-credits": f"{READY_TO_CUT}, round, round, round, round, round, round, round, round, round, round",
     "end-by-all": f"{READY_TO_CUT}, round, round, round, advance 0, advance 0, advance 0",
 }
 

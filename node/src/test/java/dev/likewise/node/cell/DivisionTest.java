@@ -48,7 +48,7 @@ class DivisionTest {
     private static final List<String> URLS = List.of("http://127.0.0.1:1");
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final RegisterKey WORDS =
-            new RegisterKey(Subject.comments("quiet"), "01f00000-0000-7000-8000-000000000000");
+            new RegisterKey(Subject.comments("quiet"), "01900000-0000-7000-8000-000000000000");
 
     @TempDir
     Path dir;
@@ -191,7 +191,9 @@ class DivisionTest {
         like("us-b", "quiet", 2 * USERS / 3, USERS);
         DatedTaps.change(
                 nodes.get("us-a").taps(),
-                Map.of(WORDS, new Comment(Comment.Status.VISIBLE, "u1", "words", "", 0).add(HybridTimestamp.ZERO)));
+                Map.of(
+                        WORDS,
+                        new Comment(Comment.Status.VISIBLE, "u1", "words", "", 0).add(Comment.timeIn(WORDS.member()))));
         DatedTaps.write(
                 nodes.get("us-a").taps(), List.of(new Dated(RegisterKey.base("old"), 70, HybridTimestamp.ofMicros(1))));
         awaitCounts("quiet");

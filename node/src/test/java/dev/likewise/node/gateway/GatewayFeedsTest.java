@@ -208,9 +208,8 @@ class GatewayFeedsTest {
                         .members())
                 .containsEntry("p", "1");
 
-        // While its halves are linked, a node still counts for an old map. But its export has only one half.
+        // The export of a node that divides has only one half.
         CellLink link = gateway.cells().nearest(whole);
-        us.cell().linkedWhile(() -> true);
         us.cell().change(us.cell().map().with("b", UserRange.ALL.middle(), List.of()));
         Call.Builder export = Call.newBuilder()
                 .setTo(UserRange.POSITIONS)

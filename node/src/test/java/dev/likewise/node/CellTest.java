@@ -43,7 +43,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -276,21 +275,46 @@ class CellTest {
         like(eu, "p", users(UPPER, 3));
         eu.cell().change(TWO);
         List<Erasure> post = List.of(new Erasure(Erasure.Kind.POST, "p"));
-        Supplier<Erasures.State> state = () -> eu.erasures()
-                .look(post)
+
+        eu.erasures().order(post).toCompletableFuture().join();
+        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 0);
+        await().atMost(LIMIT).during(Duration.ofSeconds(2)).until(() -> stateOf(eu, post) == Erasures.State.OPEN);
+
+        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
+        await().atMost(LIMIT).until(() -> stateOf(eu, post) == Erasures.State.REMOVED);
+        assertThat(TestCluster.count(eu, "p")).isZero();
+    }
+
+    @Test
+    void eachHalfCarriesOutAnOrderThatOneOfThemTook() throws Exception {
+        Node eu = found("a");
+        Node us = join("us", "b");
+        like(eu, "p", users(LOWER, 2));
+        like(eu, "p", users(UPPER, 3));
+        // A member that is away keeps the halves linked.
+        join("ap", "a");
+        cluster.stop("ap");
+        eu.cell().change(TWO);
+        await().atMost(LIMIT).until(() -> us.cell().isDividing() && TestCluster.count(us, "p") == 3);
+        List<Erasure> post = List.of(new Erasure(Erasure.Kind.POST, "p"));
+
+        eu.erasures().order(post).toCompletableFuture().join();
+
+        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") + TestCluster.count(us, "p") == 0);
+        join("ap", "a");
+        for (Node node : List.of(eu, us)) {
+            await().atMost(LIMIT.multipliedBy(3)).until(() -> stateOf(node, post) == Erasures.State.REMOVED);
+        }
+    }
+
+    private static Erasures.State stateOf(Node node, List<Erasure> order) {
+        return node.erasures()
+                .look(order)
                 .toCompletableFuture()
                 .join()
                 .erasures()
                 .get(0)
                 .state();
-
-        eu.erasures().order(post).toCompletableFuture().join();
-        await().atMost(LIMIT).until(() -> TestCluster.count(eu, "p") == 0);
-        await().atMost(LIMIT).during(Duration.ofSeconds(2)).until(() -> state.get() == Erasures.State.OPEN);
-
-        eu.cell().change(TWO.with("b", UserRange.POSITIONS, URLS));
-        await().atMost(LIMIT).until(() -> state.get() == Erasures.State.REMOVED);
-        assertThat(TestCluster.count(eu, "p")).isZero();
     }
 
     /** An unlike whose answer the test can wait for. */

@@ -2,7 +2,9 @@ package dev.likewise.node.erasure;
 
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.DatedTaps.NotWrittenException;
@@ -34,6 +36,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -231,9 +234,7 @@ public final class Eraser implements Erasures, AutoCloseable {
         List<PresentMember> orders = engine.reads().members(kind.orders(), "", PAGE);
         while (!orders.isEmpty()) {
             Map<Boolean, List<PresentMember>> ownByHeard = orders.stream()
-                    .filter(order -> engine.members()
-                            .heirOf(order.register().stamp().replica())
-                            .equals(engine.self()))
+                    .filter(order -> worksOn(order.register().stamp().replica()))
                     .collect(Collectors.partitioningBy(order -> isHeard(order, heard)));
             remove(kind, ownByHeard.get(false), false);
             remove(kind, ownByHeard.get(true), true);
@@ -244,6 +245,17 @@ public final class Eraser implements Erasures, AutoCloseable {
             orders = engine.reads()
                     .members(kind.orders(), orders.get(orders.size() - 1).member(), PAGE);
         }
+    }
+
+    /** Whether this node works on the orders that a replica has written. While a cell divides, each half needs a worker. */
+    private boolean worksOn(ReplicaId writer) {
+        MemberTable members = engine.members();
+        Stream<ReplicaId> candidates = Stream.concat(Stream.of(members.heirOf(writer)), members.active().stream());
+        return candidates
+                .filter(member ->
+                        !cell.isDividing() || members.get(member).cell().equals(cell.name()))
+                .findFirst()
+                .equals(Optional.of(engine.self()));
     }
 
     /** A like from before the order may have a later stamp, if its node's clock is ahead. */

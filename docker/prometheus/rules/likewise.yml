@@ -23,9 +23,9 @@ groups:
       - alert: LikewiseRegionDown
         # The region had a node within a day, and has none now. Also works if Prometheus forgets pods that are gone.
         expr: |
-          count by (cluster, region) (last_over_time(likewise_build_info[1d]))
+          count by (cluster, cell, region) (last_over_time(likewise_build_info[1d]))
           unless
-          count by (cluster, region) (likewise_build_info)
+          count by (cluster, cell, region) (likewise_build_info)
         for: 1m
         labels:
           severity: critical

@@ -221,6 +221,7 @@ final class NodeInstance implements AutoCloseable {
     private Sources sources(NodeView view, HttpCounters counters) {
         return new Sources(
                 view,
+                config.settings().node().cell(),
                 engine,
                 siblings,
                 counters,

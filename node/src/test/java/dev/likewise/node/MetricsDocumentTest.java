@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,12 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class MetricsDocumentTest {
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root", ".."), "docs", "metrics.md");
-    private static final String ROW = "| `likewise_";
+    /** The table of gateways is for {@link GatewayMetricsTest}. */
+    private static final Predicate<String> IS_ROW =
+            Pattern.compile("^\\| `likewise_(?!gateway_)").asPredicate();
 
     @TempDir
     Path dir;
 
-    private static String row(Scrape scrape, String name) {
+    static String row(Scrape scrape, String name) {
         String labels =
                 scrape.labels(name).stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
         return "| `" + name + "` | " + scrape.types().get(name) + " | " + labels + " | "
@@ -42,7 +46,7 @@ class MetricsDocumentTest {
             regenerate(rows);
         }
 
-        assertThat(Files.readAllLines(DOCUMENT).stream().filter(line -> line.startsWith(ROW)))
+        assertThat(Files.readAllLines(DOCUMENT).stream().filter(IS_ROW))
                 .as("written again with -Dregenerate=true")
                 .containsExactlyElementsOf(rows);
     }
@@ -54,7 +58,7 @@ class MetricsDocumentTest {
         while (!lines.get(first).startsWith("|---|---|---|---|")) {
             first++;
         }
-        lines.removeIf(line -> line.startsWith(ROW));
+        lines.removeIf(IS_ROW);
         lines.addAll(first + 1, rows);
         Files.write(DOCUMENT, lines);
     }

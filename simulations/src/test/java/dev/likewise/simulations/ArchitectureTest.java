@@ -120,6 +120,8 @@ class ArchitectureTest {
             .resideOutsideOfPackage("dev.likewise.node.metrics..")
             .and()
             .doNotHaveFullyQualifiedName("dev.likewise.node.NodeInstance")
+            .and()
+            .doNotHaveFullyQualifiedName("dev.likewise.node.gateway.Gateway")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.likewise.node.metrics..");

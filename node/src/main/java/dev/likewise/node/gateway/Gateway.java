@@ -1,19 +1,24 @@
 package dev.likewise.node.gateway;
 
 import dev.likewise.crdt.CellMap;
+import dev.likewise.node.api.GatewayStatus;
+import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.PauseWatch;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
+import dev.likewise.node.http.Neighbours;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.Observed;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.metrics.GatewayMetrics;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.security.SafeLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,11 +47,12 @@ public final class Gateway implements AutoCloseable {
     private final Following following;
     private final GatewayView view;
     private final HttpBackend.Core backend;
+    private final GatewayMetrics metrics;
     private final PauseWatch pauses = new PauseWatch(System::nanoTime);
     private final ScheduledExecutorService keeper =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-gateway"));
     private final AtomicBoolean closing = new AtomicBoolean();
-    private NodeHttp http;
+    private volatile NodeHttp http;
     private GatewayRole role;
     private Optional<RedisServer> redis = Optional.empty();
 
@@ -64,8 +70,10 @@ public final class Gateway implements AutoCloseable {
         view = new GatewayView(config, cells);
         RemoteReads reads = new RemoteReads(cells, parts, following, cacheMillis);
         RemoteTaps taps = new RemoteTaps(cells, parts, reads, view, pauses);
-        backend = new HttpBackend.Core(
-                taps, reads, reads, taps, view, Optional.empty(), Observed.nothing(), Clock.systemUTC());
+        HttpCounters counters = new HttpCounters();
+        metrics = new GatewayMetrics(counters, this::figures);
+        Observed observed = new Observed(counters, metrics.requests(), metrics, HotPosts.NONE);
+        backend = new HttpBackend.Core(taps, reads, reads, taps, view, Optional.empty(), observed, Clock.systemUTC());
     }
 
     /**
@@ -77,19 +85,31 @@ public final class Gateway implements AutoCloseable {
         return start(config, HttpSettings.of(config.shared()), System::nanoTime);
     }
 
+    /** As {@link #start(GatewayConfig)}, for development: it serves a page, and all these under its public port. */
+    public static Gateway start(GatewayConfig config, Neighbours neighbours) throws IOException {
+        return start(config, HttpSettings.of(config.shared()), Optional.of(neighbours), System::nanoTime);
+    }
+
     /**
      * As {@link #start(GatewayConfig)}, with other settings for the ports.
      *
      * @param nanos the monotonic clock of the rate limits
      */
     public static Gateway start(GatewayConfig config, HttpSettings settings, LongSupplier nanos) throws IOException {
+        return start(config, settings, Optional.empty(), nanos);
+    }
+
+    private static Gateway start(
+            GatewayConfig config, HttpSettings settings, Optional<Neighbours> neighbours, LongSupplier nanos)
+            throws IOException {
+        config.shared().warnings().forEach(LOG::warn);
         if (config.own().cellUrls().isEmpty()) {
             throw new IOException(
                     "cell-url: is missing (expected: like a=http://a-eu:7080, for each node of each cell)");
         }
         Gateway gateway = new Gateway(config, settings);
         try {
-            gateway.begin(settings, nanos);
+            gateway.begin(settings, neighbours, nanos);
             return gateway;
         } catch (IOException | RuntimeException e) {
             gateway.end();
@@ -97,14 +117,14 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    private void begin(HttpSettings settings, LongSupplier nanos) throws IOException {
+    private void begin(HttpSettings settings, Optional<Neighbours> neighbours, LongSupplier nanos) throws IOException {
         pauses.start();
         http = new NodeHttp(
                 settings,
                 backend,
-                (services, rates) ->
-                        role = new GatewayRole(backend, config.effective(), settings, services, rates, cells, nanos),
-                Optional.empty(),
+                (services, rates) -> role =
+                        new GatewayRole(backend, view, config.effective(), settings, services, rates, cells, nanos),
+                neighbours,
                 nanos);
         Optional<InetSocketAddress> redisPort =
                 config.shared().settings().node().redis();
@@ -113,6 +133,23 @@ public final class Gateway implements AutoCloseable {
         }
         keeper.scheduleWithFixedDelay(this::keep, 0, KEEP_MILLIS, TimeUnit.MILLISECONDS);
         LOG.info("the gateway serves {}, admin {}", httpAddress(), adminAddress());
+        if (config.shared().settings().access().insecure()) {
+            LOG.warn("insecure: every client that reaches this gateway's addresses can do everything");
+        }
+    }
+
+    private GatewayMetrics.Figures figures() {
+        // The admin port answers a moment before this field is set.
+        Optional<NodeHttp> servers = Optional.ofNullable(http);
+        return new GatewayMetrics.Figures(
+                view.status(),
+                cells.calls.sum(),
+                cells.repeats.sum(),
+                parts.hits.sum(),
+                parts.misses.sum(),
+                following.posts(),
+                servers.map(NodeHttp::certificates).orElse(List.of()),
+                servers.map(both -> both.fileTroubles().size()).orElse(0));
     }
 
     private void keep() {
@@ -159,6 +196,10 @@ public final class Gateway implements AutoCloseable {
 
     Cells cells() {
         return cells;
+    }
+
+    public GatewayStatus status() {
+        return view.status();
     }
 
     /** The newest map that this gateway has heard of. */
@@ -214,5 +255,6 @@ public final class Gateway implements AutoCloseable {
             http.close();
         }
         pauses.stop();
+        metrics.close();
     }
 }

@@ -21,6 +21,7 @@ import java.util.function.LongSupplier;
 /** What a gateway serves beside likes and live counts. */
 final class GatewayRole implements Role {
     private final HttpBackend.Core backend;
+    private final GatewayView view;
     private final Map<String, String> config;
     private final Services services;
     private final HttpSettings settings;
@@ -34,6 +35,7 @@ final class GatewayRole implements Role {
     /** @param nanos a monotonic clock */
     GatewayRole(
             HttpBackend.Core backend,
+            GatewayView view,
             Map<String, String> config,
             HttpSettings settings,
             Services services,
@@ -41,6 +43,7 @@ final class GatewayRole implements Role {
             Cells cells,
             LongSupplier nanos) {
         this.backend = backend;
+        this.view = view;
         this.config = config;
         this.settings = settings;
         this.services = services;
@@ -68,7 +71,7 @@ final class GatewayRole implements Role {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return AdminApi.common(backend, config, services.pool());
+        return AdminApi.ofGateway(backend, config, services.pool(), view::status);
     }
 
     @Override

@@ -1,11 +1,14 @@
 package dev.likewise.node.gateway;
 
+import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.config.GatewayConfig;
@@ -17,9 +20,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -102,6 +107,42 @@ final class GatewayView implements NodeView {
     /** From now on, balancers are told to avoid this gateway. */
     void stop() {
         stopping = true;
+    }
+
+    /** The gateway on one screen. */
+    GatewayStatus status() {
+        CellMap map = cells.map();
+        Map<String, Set<String>> urls = new LinkedHashMap<>();
+        map.cells().forEach(cell -> urls.put(cell.name(), new TreeSet<>(cell.urls())));
+        config.urlsByCell()
+                .forEach((cell, given) ->
+                        urls.computeIfAbsent(cell, first -> new TreeSet<>()).addAll(given));
+        List<GatewayStatus.Cell> all = new ArrayList<>();
+        urls.forEach((cell, own) -> {
+            UserRange range = map.isComplete() ? map.rangeOf(cell) : UserRange.NONE;
+            all.add(new GatewayStatus.Cell(
+                    cell,
+                    (double) (range.to() - range.from()) / UserRange.POSITIONS,
+                    cells.links().all().stream()
+                            .filter(link -> own.contains(link.url()))
+                            .map(link -> status(cell, link))
+                            .toList()));
+        });
+        List<String> reasons = notReady().stream().toList();
+        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, map.version(), all);
+    }
+
+    private GatewayStatus.Link status(String cell, CellLink link) {
+        if (!link.isUp()) {
+            return new GatewayStatus.Link(
+                    link.url(), "", "", false, cells.links().trouble(link.url()).orElse("not dialled yet"));
+        }
+        CellLink.Heard heard = link.heard();
+        String trouble = heard.status().getCell().equals(cell)
+                ? heard.status().getNotReadable()
+                : "the node's setting cell is " + heard.status().getCell();
+        return new GatewayStatus.Link(
+                link.url(), heard.replica().region(), heard.replica().node(), trouble.isEmpty(), trouble);
     }
 
     @Override

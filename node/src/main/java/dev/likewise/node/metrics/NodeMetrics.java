@@ -1,33 +1,18 @@
 package dev.likewise.node.metrics;
 
-import com.sun.management.OperatingSystemMXBean;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.health.Readings.Reading;
-import dev.likewise.node.http.Observed.Scraper;
-import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.peer.SiblingLinks;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
@@ -35,7 +20,6 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Label;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,34 +37,21 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** All metrics of one node. Safe for all threads; ends with {@link #close}. */
-public final class NodeMetrics implements Scraper, AutoCloseable {
-    private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0";
-    private static final String TEXT = "text/plain; version=0.0.4";
-    private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
-
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+public final class NodeMetrics extends ProcessMetrics {
     private final StepTimers steps;
-    private final RequestTimers requests;
     private final MultiCollector collector;
 
     /** Registers all metrics. Their values are read at each scrape. */
     public NodeMetrics(Sources sources) {
-        // These names break the conventions of Prometheus. processorTime() exports the same values.
-        registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
-        registry.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
+        super(sources.counters());
         steps = new StepTimers(registry);
-        requests = new RequestTimers(registry, sources.counters().sheds());
-        TrafficMetrics traffic = new TrafficMetrics(
-                sources.counters(),
-                sources.engine().counters(),
-                sources.engine().hotPosts());
-        ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.engine());
+        TrafficMetrics traffic = new TrafficMetrics(sources.counters());
+        ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.cell(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
         UpkeepMetrics upkeep = new UpkeepMetrics(sources);
         collector = () -> {
             MetricWriter out = new MetricWriter();
-            traffic.write(out);
+            traffic.writeNode(out, sources.engine().counters(), sources.engine().hotPosts());
             replica.write(out);
             links.write(out);
             links.writeRegion(out, sources);
@@ -88,31 +59,6 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
             return new MetricSnapshots(out.snapshots());
         };
         registry.getPrometheusRegistry().register(collector);
-        new JvmMemoryMetrics().bindTo(registry);
-        new JvmThreadMetrics().bindTo(registry);
-        new ClassLoaderMetrics().bindTo(registry);
-        new ProcessorMetrics().bindTo(registry);
-        processorTime();
-        new UptimeMetrics().bindTo(registry);
-        new FileDescriptorMetrics().bindTo(registry);
-        collections.bindTo(registry);
-    }
-
-    /** CPU time is the steadiest measure on a busy machine. Its rate divided by the tap rate is the cost of a tap. */
-    private void processorTime() {
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            FunctionCounter.builder("process.cpu.seconds", system, bean -> bean.getProcessCpuTime() / NANOS_PER_SECOND)
-                    .description("Processor time that this process has used.")
-                    .register(registry);
-        }
-        Gauge.builder("system.cpus", Runtime.getRuntime(), Runtime::availableProcessors)
-                .description("Processors that this process may use.")
-                .register(registry);
-    }
-
-    /** The observer that times HTTP requests. */
-    public RequestObserver requests() {
-        return requests;
     }
 
     /** The observer that times commits and syncs. */
@@ -138,17 +84,6 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
         return readings;
     }
 
-    @Override
-    public String scrape(boolean openMetrics) {
-        return registry.scrape(openMetrics ? OPEN_METRICS : TEXT);
-    }
-
-    @Override
-    public void close() {
-        collections.close();
-        registry.close();
-    }
-
     /**
      * The parts of a node that a scrape reads.
      *
@@ -165,6 +100,7 @@ public final class NodeMetrics implements Scraper, AutoCloseable {
      */
     public record Sources(
             NodeView view,
+            String cell,
             Engine engine,
             SiblingLinks siblings,
             HttpCounters counters,

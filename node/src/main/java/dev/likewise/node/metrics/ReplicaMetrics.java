@@ -16,9 +16,11 @@ final class ReplicaMetrics {
     private static final double MILLIS = TimeUnit.SECONDS.toMillis(1);
 
     private final NodeView view;
+    private final String cell;
     private final Engine engine;
 
-    ReplicaMetrics(NodeView view, Engine engine) {
+    ReplicaMetrics(NodeView view, String cell, Engine engine) {
+        this.cell = cell;
         this.view = view;
         this.engine = engine;
     }
@@ -31,6 +33,8 @@ final class ReplicaMetrics {
                 version(),
                 "cluster",
                 view.cluster(),
+                "cell",
+                cell,
                 "region",
                 view.self().region(),
                 "node",
@@ -42,7 +46,7 @@ final class ReplicaMetrics {
         tombstones(out);
     }
 
-    private static String version() {
+    static String version() {
         String version = ReplicaMetrics.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
     }

@@ -20,24 +20,26 @@ final class TrafficMetrics {
     private static final int RANKS = 10;
 
     private final HttpCounters counters;
-    private final EngineCounters engine;
-    private final HotPosts hot;
 
-    TrafficMetrics(HttpCounters counters, EngineCounters engine, HotPosts hot) {
+    TrafficMetrics(HttpCounters counters) {
         this.counters = counters;
-        this.engine = engine;
-        this.hot = hot;
     }
 
-    void write(MetricWriter out) {
+    /** What a node and a gateway both count. */
+    void write(MetricWriter out, long countHits, long countMisses) {
         taps(out);
         sheds(out);
         refused(out);
         live(out);
         redis(out);
+        caches(out, countHits, countMisses);
+    }
+
+    void writeNode(MetricWriter out, EngineCounters engine, HotPosts hot) {
+        write(out, engine.countHits(), engine.countMisses());
         views(out);
-        caches(out);
-        hotPosts(out);
+        gateways(out);
+        hotPosts(out, hot);
         out.counter("likewise_toggles_total", "Taps that reversed the same user's earlier tap on the same post.")
                 .is(engine.toggles());
     }
@@ -129,10 +131,20 @@ final class TrafficMetrics {
                 .is(views.writtenBytes().sum());
     }
 
-    private void caches(MetricWriter out) {
+    private void gateways(MetricWriter out) {
+        HttpCounters.GatewayCounters gateways = counters.gateways();
+        out.gauge("likewise_linked_gateways", "Gateways that are connected to this node.")
+                .is(gateways.links().sum());
+        out.counter("likewise_linked_gateway_calls_total", "Calls of gateways to this node.")
+                .is(gateways.calls().sum());
+        out.gauge("likewise_linked_gateway_subscriptions", "Posts that gateways follow here, summed over the gateways.")
+                .is(gateways.followedPosts().sum());
+    }
+
+    private void caches(MetricWriter out, long countHits, long countMisses) {
         MetricWriter.Counter caches =
                 out.counter("likewise_cache_requests_total", "Cache lookups, by cache and outcome.");
-        both(caches, "counts", engine.countHits(), engine.countMisses());
+        both(caches, "counts", countHits, countMisses);
         both(caches, "tokens", counters.tokens());
         both(caches, "samples", counters.samples());
     }
@@ -146,7 +158,7 @@ final class TrafficMetrics {
     }
 
     /** An empty rank is exported as zero, so that its graph has no gaps. */
-    private void hotPosts(MetricWriter out) {
+    private static void hotPosts(MetricWriter out, HotPosts hot) {
         MetricWriter.Gauge rates = out.gauge(
                 "likewise_hot_post_taps_per_second",
                 "Tap rate of this node's hottest posts over ten seconds, by rank. /v1/admin/top names the posts.");

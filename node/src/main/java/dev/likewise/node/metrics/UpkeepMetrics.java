@@ -38,11 +38,7 @@ final class UpkeepMetrics {
                         "Time since a member came further in the division of this cell; 0 if none runs.")
                 .is(sources.divisions().progress().idleSeconds());
         store(out);
-        certificates(out, now);
-        out.gauge(
-                        "likewise_unusable_files",
-                        "Sets of changed key or certificate files that are unusable. Old ones apply until a restart.")
-                .is(sources.unusableFiles().getAsInt());
+        keys(out, now, sources.certificates().get(), sources.unusableFiles().getAsInt());
         out.gauge(
                         "likewise_backup_failed",
                         "1 if the last backup since this node's start failed or was refused, else 0.")
@@ -55,8 +51,12 @@ final class UpkeepMetrics {
                         .is(seconds(at, now)));
     }
 
-    private void certificates(MetricWriter out, Instant now) {
-        List<CertificateTerm> terms = sources.certificates().get();
+    /** The metrics of certificates and key files, which a gateway has too. */
+    static void keys(MetricWriter out, Instant now, List<CertificateTerm> terms, int unusableFiles) {
+        out.gauge(
+                        "likewise_unusable_files",
+                        "Sets of changed key or certificate files that are unusable. Old ones apply until a restart.")
+                .is(unusableFiles);
         if (terms.isEmpty()) {
             return;
         }

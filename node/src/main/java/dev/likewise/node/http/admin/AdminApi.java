@@ -1,9 +1,12 @@
 package dev.likewise.node.http.admin;
 
+import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -17,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The routing table of the admin port. */
 public final class AdminApi {
@@ -65,12 +69,29 @@ public final class AdminApi {
         return List.copyOf(routes);
     }
 
+    /** All routes of a gateway. It has no data, so it sends operators to the nodes for all else. */
+    public static List<RouteSpec> ofGateway(
+            HttpBackend.Core backend, Map<String, String> config, ReadPool pool, Supplier<GatewayStatus> status) {
+        Route askANode = (request, responder) -> {
+            throw new ProblemException(
+                    ProblemType.NOT_FOUND,
+                    "this is a gateway: ask the admin port of a node; 'likewise status' lists the nodes");
+        };
+        List<RouteSpec> routes = new ArrayList<>(common(backend, config, pool));
+        routes.add(RouteSpec.get(
+                "/v1/admin/status",
+                (request, responder) -> responder.respond(json(HttpResponseStatus.OK, status.get()))));
+        routes.add(RouteSpec.get("/v1/admin/{what}", askANode));
+        routes.add(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", askANode));
+        return routes;
+    }
+
     /**
      * The routes that a gateway has too.
      *
      * @param config the effective settings by name
      */
-    public static List<RouteSpec> common(HttpBackend.Core backend, Map<String, String> config, ReadPool pool) {
+    private static List<RouteSpec> common(HttpBackend.Core backend, Map<String, String> config, ReadPool pool) {
         return List.of(
                 RouteSpec.get("/healthz", fixed(Map.of("status", "ok"))),
                 RouteSpec.get("/readyz", (request, responder) -> StatusRoutes.readiness(backend, request, responder)),

@@ -1,0 +1,53 @@
+# Run by AlertsTest, or: promtool test rules gateways.yml
+rule_files:
+  - ../rules/gateways.yml
+evaluation_interval: 1m
+tests:
+  - name: a loses one node, b loses both, and c has no users yet
+    interval: 1m
+    input_series:
+      - series: 'likewise_gateway_links{job="g",instance="g-1",cell="a",state="up"}'
+        values: '2x4 1x10'
+      - series: 'likewise_gateway_users_ratio{job="g",instance="g-1",cell="a"}'
+        values: '0.5x15'
+      - series: 'likewise_gateway_links{job="g",instance="g-1",cell="b",state="up"}'
+        values: '2x4 0x10'
+      - series: 'likewise_gateway_users_ratio{job="g",instance="g-1",cell="b"}'
+        values: '0.5x15'
+      - series: 'likewise_gateway_links{job="g",instance="g-1",cell="c",state="up"}'
+        values: '0x15'
+      - series: 'likewise_gateway_users_ratio{job="g",instance="g-1",cell="c"}'
+        values: '0x15'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: LikewiseCellUnreachable
+      - eval_time: 7m
+        alertname: LikewiseCellUnreachable
+        exp_alerts:
+          - exp_labels: {job: g, instance: g-1, cell: b, state: up, severity: critical}
+            exp_annotations:
+              summary: "the gateway g-1 reaches no node of the cell b"
+              description: "Taps of that cell's users fail there. Run likewise status at the gateway: it says why each link is down."
+              runbook_url: docs/operations.md#likewisecellunreachable
+  - name: one gateway learns a new map late, one never does, and another job has its own cells
+    interval: 1m
+    input_series:
+      - series: 'likewise_gateway_map_version{job="g",instance="g-1"}'
+        values: '2x4 4x15'
+      - series: 'likewise_gateway_map_version{job="g",instance="g-2"}'
+        values: '2x7 4x12'
+      - series: 'likewise_gateway_map_version{job="g",instance="g-3"}'
+        values: '2x20'
+      - series: 'likewise_gateway_map_version{job="other",instance="g-4"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: LikewiseMapsDiffer
+      - eval_time: 12m
+        alertname: LikewiseMapsDiffer
+        exp_alerts:
+          - exp_labels: {job: g, instance: g-3, severity: warning}
+            exp_annotations:
+              summary: "the gateway g-3 has an older map of the cells than other gateways"
+              description: "Counts stay right, but a gateway does not reach a cell that has the newer map. Run likewise status at each gateway."
+              runbook_url: docs/operations.md#likewisemapsdiffer

@@ -34,6 +34,7 @@ import dev.likewise.cli.consumer.notify.NotifyCommand;
 import dev.likewise.cli.local.DemoCommand;
 import dev.likewise.cli.local.DevCommand;
 import dev.likewise.cli.local.DoctorCommand;
+import dev.likewise.cli.local.GatewayCommand;
 import dev.likewise.cli.local.NodeCommand;
 import dev.likewise.cli.local.RestoreCommand;
 import dev.likewise.cli.local.SalvageCommand;
@@ -90,6 +91,7 @@ final class Likewise extends BaseCommand {
     static CommandLine commandLine(Shell shell) {
         CommandLine line = new CommandLine(new Likewise(shell))
                 .addSubcommand(new NodeCommand(shell))
+                .addSubcommand(new GatewayCommand(shell))
                 .addSubcommand(new DevCommand(shell))
                 .addSubcommand(new DemoCommand(shell))
                 .addSubcommand(new TapCommand.Like(shell))

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -226,6 +227,7 @@ public final class Node implements AutoCloseable {
      */
     public static final class LocalRegions implements Neighbours {
         private final Map<String, Node> nodes = new LinkedHashMap<>();
+        private final Map<String, NodeHttp> gateways = new LinkedHashMap<>();
         private final Map<String, String> regionsByNode = new LinkedHashMap<>();
 
         /** Adds a node, or replaces the node of that name. */
@@ -234,9 +236,15 @@ public final class Node implements AutoCloseable {
             regionsByNode.put(config.name(), config.region());
         }
 
+        /** Adds a gateway. The name of its region then means the gateway. */
+        public synchronized void addGateway(String region, String name, NodeHttp servers) {
+            gateways.put(name, servers);
+            regionsByNode.put(name, region);
+        }
+
         @Override
         public synchronized Map<String, List<String>> regions() {
-            return regionsByNode.keySet().stream()
+            return Stream.concat(gateways.keySet().stream(), nodes.keySet().stream())
                     .collect(Collectors.groupingBy(regionsByNode::get, LinkedHashMap::new, Collectors.toList()));
         }
 
@@ -244,6 +252,9 @@ public final class Node implements AutoCloseable {
         public Optional<NodeHttp> servers(String name) {
             Node node;
             synchronized (this) {
+                if (gateways.containsKey(name)) {
+                    return Optional.of(gateways.get(name));
+                }
                 node = nodes.get(name);
             }
             return node == null ? Optional.empty() : node.servers();

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Promtool;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -143,6 +148,18 @@ class DeploymentTest {
             own.remove("<<");
             requireKnown(service.path("command"), own);
         }
+    }
+
+    @Test
+    void aGatewayStartsWithTheVariablesOfTheImage() throws IOException {
+        Map<String, String> environment = Pattern.compile("(LIKEWISE_\\w+)=(\\S+)")
+                .matcher(Files.readString(DOCKER.resolve("Dockerfile")))
+                .results()
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2)));
+
+        GatewayConfig config = GatewayConfig.parse(Map.of("region", List.of("us"), "insecure", List.of()), environment);
+
+        assertThat(config.effective()).containsEntry("http", "0.0.0.0:8080");
     }
 
     @Test

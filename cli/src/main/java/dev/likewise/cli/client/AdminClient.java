@@ -1,11 +1,14 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.node.api.AuditReport;
 import dev.likewise.node.api.Backups.Backup;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
+import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Top;
@@ -17,6 +20,7 @@ import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
 import dev.likewise.node.json.JsonException;
+import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -69,12 +73,38 @@ public final class AdminClient implements AutoCloseable {
 
     /** The id of the node's replica. */
     public String self() {
-        return caller.send(get("v1", "admin", "status"), json -> json.text("replica"))
+        return caller.send(get("v1", "admin", "status"), json -> ofNode(json).text("replica"))
                 .value();
     }
 
+    /** @throws IsGateway if a gateway answers */
     public Answer<NodeStatus> status() {
-        return caller.send(get("v1", "admin", "status"), NodeStatus.class);
+        return caller.send(get("v1", "admin", "status"), json -> ofNode(json).as(NodeStatus.class));
+    }
+
+    private JsonObject ofNode(JsonObject status) {
+        if (status.has("gateway")) {
+            throw new IsGateway(url(), status.as(GatewayStatus.class));
+        }
+        return status;
+    }
+
+    /** A gateway has answered a question for a node. */
+    public static final class IsGateway extends Failure {
+        private static final long serialVersionUID = 1L;
+
+        private final transient GatewayStatus status;
+
+        private IsGateway(URI url, GatewayStatus status) {
+            super(
+                    ExitCode.REFUSED,
+                    url + " is a gateway: ask a node, 'likewise status --admin " + url + "' lists them");
+            this.status = status;
+        }
+
+        public GatewayStatus status() {
+            return status;
+        }
     }
 
     /** The health of the whole cluster; empty from a version that does not judge it. */

@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.AdminClient.IsGateway;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.Metrics;
 import dev.likewise.cli.client.Unreachable;
@@ -11,6 +12,7 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.api.Audits;
+import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.Health.NodeHealth;
 import dev.likewise.node.api.Health.Step;
@@ -45,6 +47,7 @@ import picocli.CommandLine.Command;
                 + " reached.",
         footer = {
             "",
+            "A gateway shows its map of the cells and its links. It counts as ready if it reaches all cells.",
             "Commit and sync times, disk space and live sockets appear if the node serves /metrics.",
             "",
             "Examples:",
@@ -145,7 +148,46 @@ public final class StatusCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<AdminClient> nodes = adminClients();
-        return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
+        try {
+            return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
+        } catch (IsGateway e) {
+            return gateway(nodes.get(0), e.status(), output);
+        }
+    }
+
+    /** A line for each of the gateway's links. */
+    private static int gateway(AdminClient client, GatewayStatus status, Output output) {
+        if (output.isJson()) {
+            output.json(Map.of("url", client.url(), "status", status));
+        } else {
+            output.line(Text.printable("gateway " + status.region() + "/" + status.gateway() + ", "
+                    + (status.mapVersion() == 0 ? "no map yet" : "map version " + status.mapVersion())));
+            output.verdict(status.reachesAllCells(), Text.printable(state(status)));
+            Table table = new Table("CELL", "USERS", "NODE", "ADMIN", "LINK");
+            for (GatewayStatus.Cell cell : status.cells()) {
+                cell.links()
+                        .forEach(link -> table.row(
+                                cell.name(),
+                                Math.round(100 * cell.share()) + " %",
+                                link.node().isEmpty() ? "?" : link.region() + "/" + link.node(),
+                                link.url(),
+                                link.up() ? "up" : "down"));
+            }
+            output.table(table);
+            status.cells().stream()
+                    .flatMap(cell -> cell.links().stream())
+                    .filter(link -> !link.up())
+                    .forEach(link -> output.line(Text.printable(link.url() + ": " + link.trouble())));
+        }
+        return status.reachesAllCells() ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private static String state(GatewayStatus status) {
+        if (!status.ready()) {
+            return "not ready: " + String.join("; ", status.reasons());
+        }
+        List<String> lost = status.cellsNotReached();
+        return lost.isEmpty() ? "ready" : "ready, but reaches no node of: " + String.join(", ", lost);
     }
 
     /** A line for each node, also for nodes that are not reached: an operator looks for these. */
@@ -177,6 +219,18 @@ public final class StatusCommand extends ClientCommand {
                 }
                 reached.add(status.replica());
                 seen.health().ifPresent(health -> healths.add(health.value()));
+            } catch (IsGateway e) {
+                ready &= e.status().reachesAllCells();
+                List<GatewayStatus.Link> links = e.status().cells().stream()
+                        .flatMap(cell -> cell.links().stream())
+                        .toList();
+                table.row(
+                        "gateway " + e.status().region() + "/" + e.status().gateway(),
+                        state(e.status()),
+                        "",
+                        links.stream().filter(GatewayStatus.Link::up).count() + " of " + links.size() + " up",
+                        "");
+                json.add(Map.of("url", node.url(), "status", e.status()));
             } catch (Unreachable e) {
                 unreachable.add(e);
                 table.row(node.url(), "not reached: " + e.reason(), "?", "?", "?");

@@ -6,6 +6,7 @@ import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.local.LocalCluster.Hosts;
+import dev.likewise.cli.local.LocalCluster.LocalGateway;
 import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
@@ -19,6 +20,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,6 +46,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  likewise dev",
             "  likewise dev --nodes 2",
+            "  likewise dev --cells 2",
             "  likewise dev --redis 6380",
             "  likewise dev --regions us,eu --port 0 --quiet-start",
             "  likewise dev --wan --data ./dev-data"
@@ -50,6 +54,10 @@ import picocli.CommandLine.Option;
 public final class DevCommand extends BaseCommand {
     private static final int REGIONS_MAX = 16;
     private static final int NODES_PER_REGION_MAX = 3;
+    private static final int CELLS_MAX = 4;
+
+    /** A cell's name stands before the names of its nodes. */
+    private static final int REGION_OF_CELL_CHARS_MAX = 28;
 
     /** Half of the usual round trip between data centres on these continents. */
     private static final Map<String, Long> ONE_WAY_MILLIS = Map.of("eu us", 40L, "ap us", 75L, "ap eu", 110L);
@@ -76,6 +84,13 @@ public final class DevCommand extends BaseCommand {
             description = "Nodes per region, 1 to " + NODES_PER_REGION_MAX
                     + " (default: 1). With more nodes than before," + " the regions in --data grow.")
     int nodesPerRegion;
+
+    @Option(
+            names = "--cells",
+            paramLabel = "N",
+            description = "Share the users among N cells, 1 to " + CELLS_MAX + ". Each cell has nodes in all regions."
+                    + " Each region gets a gateway on the first ports, and the nodes follow.")
+    Integer cells;
 
     @Option(
             names = "--data",
@@ -135,35 +150,56 @@ public final class DevCommand extends BaseCommand {
                 LocalCluster cluster = new LocalCluster(data)) {
             shell.stop().onStop(logs::report);
             shell.stop().onStop(cluster::close);
-            Ports ports = Ports.of(port, regions.size() * nodesPerRegion).withRedis(redis);
-            cluster.start(regions, nodesPerRegion, new Hosts(bind, adminBind, insecure), ports, shell.time());
+            Hosts hosts = new Hosts(bind, adminBind, insecure);
+            if (cells == null) {
+                cluster.start(regions, nodesPerRegion, hosts, ports(), shell.time());
+            } else {
+                List<String> names =
+                        IntStream.range(0, cells).mapToObj(DevCommand::cellName).toList();
+                cluster.startCells(names, regions, nodesPerRegion, hosts, ports(), shell.time());
+            }
             if (wideArea) {
                 addWideAreaDelays(cluster.nodes());
             }
-            run(cluster.nodes(), output);
+            run(cluster, output);
         }
         return ExitCode.OK;
     }
 
-    private void run(List<LocalNode> nodes, Output output) {
-        try (Trickle trickle = quietStart ? null : new Trickle(nodes, shell.time())) {
+    /** With cells, each region also needs ports for its gateway, and for a node that divides a cell. */
+    private Ports ports() {
+        int perRegion = cells == null ? nodesPerRegion : cells * nodesPerRegion + 2;
+        return Ports.of(port, regions.size() * perRegion).withRedis(redis);
+    }
+
+    /** @param number from 0 */
+    private static String cellName(int number) {
+        return Character.toString('a' + number);
+    }
+
+    private void run(LocalCluster cluster, Output output) {
+        List<LocalNode> nodes = cluster.nodes().stream()
+                .sorted(Comparator.comparing(LocalNode::cell).thenComparingInt(node -> regions.indexOf(node.region())))
+                .toList();
+        List<String> urls = cells == null
+                ? nodes.stream().map(LocalNode::http).toList()
+                : cluster.gateways().stream().map(LocalGateway::http).toList();
+        try (Trickle trickle = quietStart ? null : new Trickle(urls, shell.time())) {
             if (trickle != null) {
                 shell.stop().onStop(trickle::close);
             }
-            announce(
-                    nodes.stream()
-                            .sorted(Comparator.comparingInt(node -> regions.indexOf(node.region())))
-                            .toList(),
-                    output);
+            if (output.isJson()) {
+                output.json(json(nodes, cluster.gateways()));
+            } else if (cells == null) {
+                announce(nodes, output);
+            } else {
+                announceCells(cluster, nodes, output);
+            }
             shell.stop().await();
         }
     }
 
     private void announce(List<LocalNode> nodes, Output output) {
-        if (output.isJson()) {
-            output.json(json(nodes));
-            return;
-        }
         Table table = new Table("REGION", "NODE", "HTTP", "ADMIN", "GOSSIP");
         nodes.forEach(node -> table.row(node.region(), node.name(), node.http(), node.admin(), node.gossip()));
         output.table(table);
@@ -179,6 +215,60 @@ public final class DevCommand extends BaseCommand {
         output.line("");
         linesToCopy(nodes).forEach(output::line);
         output.line("ready");
+    }
+
+    private void announceCells(LocalCluster cluster, List<LocalNode> nodes, Output output) {
+        List<LocalGateway> gateways = cluster.gateways();
+        Table front = new Table("REGION", "GATEWAY", "ADMIN", redis == null ? "" : "REDIS");
+        gateways.forEach(each ->
+                front.row(each.region(), each.http(), each.admin(), each.redis().orElse("")));
+        output.table(front);
+        output.line("");
+        Table behind = new Table("CELL", "NODE", "HTTP", "ADMIN", "GOSSIP");
+        nodes.forEach(node -> behind.row(node.cell(), node.name(), node.http(), node.admin(), node.gossip()));
+        output.table(behind);
+        output.line("");
+        LocalGateway first = gateways.get(0);
+        output.line("A page with hearts:  " + first.http() + "/example");
+        output.line("All cells:           " + first.http() + "/");
+        output.line("");
+        output.line(Shell.program() + " like " + POST + " --user you --url " + first.http());
+        output.line(Shell.program() + " count " + POST + " --url "
+                + gateways.get(gateways.size() - 1).http());
+        output.line(Shell.program() + " status --admin " + first.admin());
+        output.line("");
+        linesToDivide(cluster).forEach(output::line);
+        output.line("ready");
+    }
+
+    /** The commands that give half of the first cell's users to a new cell. */
+    private List<String> linesToDivide(LocalCluster cluster) {
+        String old = cellName(0);
+        String fresh = cellName(cells);
+        Ports free = ports().after(regions.size() + cluster.nodes().size());
+        List<String> lines = new ArrayList<>();
+        lines.add("To divide the cell " + old
+                + ", start these nodes, each in its own terminal. When they are ready, run" + " the last command.");
+        for (int k = 0; k < regions.size(); k++) {
+            String name = fresh + "-" + LocalCluster.nodeName(regions.get(k), 1);
+            lines.add("%s node --cluster %s --cell %s --region %s --name %s --data %s --peer %s"
+                            .formatted(
+                                    Shell.program(),
+                                    LocalCluster.clusterName(old),
+                                    fresh,
+                                    regions.get(k),
+                                    name,
+                                    cluster.directory().resolve("by-hand." + name),
+                                    cluster.nodes(old).get(k).gossip())
+                    + " --http 127.0.0.1:" + free.http(k) + " --admin 127.0.0.1:" + free.admin(k)
+                    + " --gossip 127.0.0.1:" + free.gossip(k));
+        }
+        lines.add(Shell.program() + " cells divide --into " + fresh + " --admin "
+                + cluster.nodes(old).get(0).admin()
+                + IntStream.range(0, regions.size())
+                        .mapToObj(k -> " --cell-url " + (port == 0 ? "ADMIN-URL" : "http://127.0.0.1:" + free.admin(k)))
+                        .collect(Collectors.joining()));
+        return lines;
     }
 
     /** Three commands to try: like a post, cut off the last region for 30 seconds, and watch it catch up. */
@@ -202,10 +292,22 @@ public final class DevCommand extends BaseCommand {
                 program + " vector " + POST + " --watch" + urls);
     }
 
-    private static Map<String, Object> json(List<LocalNode> nodes) {
+    private static Map<String, Object> json(List<LocalNode> nodes, List<LocalGateway> gateways) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ready", true);
         json.put("nodes", nodes.stream().map(DevCommand::json).toList());
+        if (!gateways.isEmpty()) {
+            json.put("gateways", gateways.stream().map(DevCommand::json).toList());
+        }
+        return json;
+    }
+
+    private static Map<String, Object> json(LocalGateway gateway) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("region", gateway.region());
+        json.put("http", gateway.http());
+        json.put("admin", gateway.admin());
+        gateway.redis().ifPresent(address -> json.put("redis", address));
         return json;
     }
 
@@ -213,6 +315,9 @@ public final class DevCommand extends BaseCommand {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("region", node.region());
         json.put("node", node.name());
+        if (!node.cell().isEmpty()) {
+            json.put("cell", node.cell());
+        }
         json.put("http", node.http());
         json.put("admin", node.admin());
         json.put("gossip", node.gossip());
@@ -235,6 +340,9 @@ public final class DevCommand extends BaseCommand {
         if (nodesPerRegion < 1 || nodesPerRegion > NODES_PER_REGION_MAX) {
             throw Failure.usage("--nodes: " + nodesPerRegion + " (expected: 1 to " + NODES_PER_REGION_MAX + ")");
         }
+        if (cells != null) {
+            checkCells();
+        }
         // Link faults and the console take the name of a region or of a node in the same place.
         for (String region : regions) {
             for (int number = 1; number <= nodesPerRegion; number++) {
@@ -247,10 +355,30 @@ public final class DevCommand extends BaseCommand {
         }
     }
 
+    private void checkCells() {
+        if (cells < 1 || cells > CELLS_MAX) {
+            throw Failure.usage("--cells: " + cells + " (expected: 1 to " + CELLS_MAX + ")");
+        }
+        if (regions.stream().anyMatch(region -> region.length() > REGION_OF_CELL_CHARS_MAX)) {
+            throw Failure.usage("--regions: " + String.join(",", regions)
+                    + " (expected: with --cells, names of at most " + REGION_OF_CELL_CHARS_MAX + " characters)");
+        }
+        // The map in the data has shared the users already.
+        long before = IntStream.range(0, CELLS_MAX)
+                .filter(number -> data != null && Files.exists(data.resolve(cellName(number) + "-" + regions.get(0))))
+                .count();
+        if (before != 0 && before != cells) {
+            throw Failure.usage(
+                    "--cells: " + cells + " (expected: " + before + ", as in " + data + ", or another --data)");
+        }
+    }
+
     private void warnOfNodesLeftOut(Output output) {
         for (String region : regions) {
-            if (data != null && Files.exists(data.resolve(LocalCluster.directoryName(region, nodesPerRegion + 1)))) {
-                output.warning(data + " also holds " + LocalCluster.nodeName(region, nodesPerRegion + 1)
+            String prefix = cells == null ? "" : cellName(0) + "-";
+            if (data != null
+                    && Files.exists(data.resolve(prefix + LocalCluster.directoryName(region, nodesPerRegion + 1)))) {
+                output.warning(data + " also holds " + prefix + LocalCluster.nodeName(region, nodesPerRegion + 1)
                         + ", and counts wait for that node: raise --nodes, or retire it and delete its directory");
             }
         }
@@ -259,7 +387,7 @@ public final class DevCommand extends BaseCommand {
     private static void addWideAreaDelays(List<LocalNode> nodes) {
         for (LocalNode from : nodes) {
             for (LocalNode to : nodes) {
-                if (!from.region().equals(to.region())) {
+                if (from.cell().equals(to.cell()) && !from.region().equals(to.region())) {
                     from.node()
                             .faults()
                             .orElseThrow()
@@ -291,9 +419,9 @@ public final class DevCommand extends BaseCommand {
         private final SplittableRandom random = new SplittableRandom();
         private final Thread thread = new Thread(this::run, "trickle");
 
-        Trickle(List<LocalNode> nodes, Time time) {
-            this.nodes = nodes.stream()
-                    .map(node -> new NodeClient(URI.create(node.http()), Duration.ofSeconds(2), call -> {}))
+        Trickle(List<String> urls, Time time) {
+            this.nodes = urls.stream()
+                    .map(url -> new NodeClient(URI.create(url), Duration.ofSeconds(2), call -> {}))
                     .toList();
             this.time = time;
             thread.setDaemon(true);

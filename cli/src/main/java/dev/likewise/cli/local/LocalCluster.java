@@ -7,9 +7,12 @@ import dev.likewise.node.Node;
 import dev.likewise.node.Node.LocalRegions;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.VisitorSettings;
 import dev.likewise.node.disk.Trees;
+import dev.likewise.node.gateway.Gateway;
 import dev.likewise.node.http.auth.VisitorTokens;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,14 +20,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** The nodes of several regions, all in this process, with real sockets and disks. Any thread may close it. */
+/**
+ * The nodes of several regions, all in this process, with real sockets and disks. With cells, also a gateway for each
+ * region. Any thread may close it.
+ */
 final class LocalCluster implements AutoCloseable {
     private static final Duration MEETING_TIME = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
+    /** In place of a cell's name, for a cluster that is no cell. */
+    private static final String NO_CELL = "";
+
     private final Path given;
+    private final List<LocalGateway> gateways = new ArrayList<>();
     private final List<LocalNode> nodes = new ArrayList<>();
     private final LocalRegions regions = new LocalRegions();
     private Path temporary;
@@ -44,20 +57,41 @@ final class LocalCluster implements AutoCloseable {
      * @throws Failure if a node cannot start; {@link #close} then stops the others
      */
     void start(List<String> regions, int nodesPerRegion, Hosts hosts, Ports ports, Time time) {
+        startNodes(List.of(NO_CELL), regions, nodesPerRegion, hosts, ports, time);
+    }
+
+    /** As {@link #start}, for each cell. The gateways get the first ports and the Redis ports, and the nodes follow. */
+    void startCells(List<String> cells, List<String> regions, int nodesPerRegion, Hosts hosts, Ports ports, Time time) {
+        Hosts behind = new Hosts(Hosts.LOOPBACK.clients(), hosts.operators(), hosts.insecure());
+        startNodes(cells, regions, nodesPerRegion, behind, ports.after(regions.size()), time);
+        for (String region : regions) {
+            startGateway(region, hosts, ports);
+            // The first gateway founds the map, and the others find it.
+            await(this::gatewaysAreLinked, "the gateways do not reach the nodes", time);
+        }
+    }
+
+    private void startNodes(
+            List<String> cells, List<String> regions, int nodesPerRegion, Hosts hosts, Ports ports, Time time) {
         for (int number = 1; number <= nodesPerRegion; number++) {
-            for (String region : regions) {
-                start(config(region, number, hosts, ports));
+            for (String cell : cells) {
+                for (String region : regions) {
+                    start(cell, config(cell, region, number, hosts, ports));
+                }
             }
             nodes().forEach(node -> NodeCommand.awaitReady(node.node(), time));
         }
-        awaitMeeting(time);
+        await(this::haveMet, "the nodes do not find each other", time);
     }
 
-    private synchronized void start(NodeConfig config) {
+    private synchronized void start(String cell, NodeConfig config) {
         if (!closed) {
-            Node node = startOrSayWhy(config, nodes.isEmpty() ? Optional.of(regions) : Optional.empty());
+            Optional<LocalRegions> console =
+                    Optional.of(regions).filter(all -> nodes.isEmpty() && cell.equals(NO_CELL));
+            Node node = startOrSayWhy(() -> NodeCommand.start(config, console));
             regions.add(config, node);
             nodes.add(new LocalNode(
+                    cell,
                     config.region(),
                     config.name(),
                     node,
@@ -67,11 +101,51 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static Node startOrSayWhy(NodeConfig config, Optional<LocalRegions> console) {
+    private synchronized void startGateway(String region, Hosts hosts, Ports ports) {
+        if (!closed) {
+            GatewayConfig config = gatewayConfig(region, hosts, ports);
+            Optional<LocalRegions> console = Optional.of(regions).filter(all -> gateways.isEmpty());
+            Gateway gateway = startOrSayWhy(() -> GatewayCommand.start(config, console));
+            regions.addGateway(region, config.shared().name(), gateway.http());
+            gateways.add(new LocalGateway(
+                    region, gateway, NodeCommand.url(gateway.httpAddress()), NodeCommand.url(gateway.adminAddress())));
+        }
+    }
+
+    private GatewayConfig gatewayConfig(String region, Hosts hosts, Ports ports) {
+        int k = gateways.size();
+        String[] urls =
+                nodes.stream().map(node -> node.cell() + "=" + node.admin()).toArray(String[]::new);
         try {
-            return NodeCommand.start(config, console);
+            // Each of these two settings is refused without the other.
+            GatewayConfig config = GatewayConfig.parse(
+                            Map.of(
+                                    "region",
+                                    List.of(region),
+                                    "auth",
+                                    List.of("none,visitor"),
+                                    "visitor-key-file",
+                                    List.of(visitorKey().toString())),
+                            Map.of())
+                    .with("name", "gw-" + region)
+                    .with("cell-url", urls)
+                    .with("insecure", "" + hosts.insecure())
+                    .with("cors-origins", "localhost")
+                    .with("http", hosts.clients() + ":" + ports.http(k))
+                    .with("admin", hosts.operators() + ":" + ports.admin(k))
+                    .with("drain-notice", "0ms");
+            return ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k));
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
+    }
+
+    private static <T> T startOrSayWhy(Supplier<T> start) {
+        try {
+            return start.get();
         } catch (Failure e) {
-            if (e.getCause() instanceof StartException why && why.isAddressInUse()) {
+            if ((e.getCause() instanceof StartException why && why.isAddressInUse())
+                    || (e.getCause() instanceof ListenException ofGateway && ofGateway.isInUse())) {
                 // Replace the node's advice: here all addresses follow from --port.
                 String what = e.getMessage().replaceFirst(" \\(expected: .*", "");
                 if (what.startsWith("redis:")) {
@@ -96,13 +170,22 @@ final class LocalCluster implements AutoCloseable {
         return number == 1 ? region : region + "." + number;
     }
 
-    private synchronized NodeConfig config(String region, int number, Hosts hosts, Ports ports) {
+    /** Each cell has its own name for its cluster. So its nodes never take a node of another cell for a peer. */
+    static String clusterName(String cell) {
+        return cell.equals(NO_CELL) ? "dev" : "dev-" + cell;
+    }
+
+    private synchronized NodeConfig config(String cell, String region, int number, Hosts hosts, Ports ports) {
         int k = nodes.size();
-        String data = directoryName(region, number);
-        String[] peers = nodes.stream().map(LocalNode::gossip).toArray(String[]::new);
+        String prefix = cell.equals(NO_CELL) ? "" : cell + "-";
+        String data = prefix + directoryName(region, number);
+        String[] peers = nodes(cell).stream().map(LocalNode::gossip).toArray(String[]::new);
         try {
             NodeConfig config = NodeConfig.of(
-                            "dev", region, nodeName(region, number), directory().resolve(data))
+                            clusterName(cell),
+                            region,
+                            prefix + nodeName(region, number),
+                            directory().resolve(data))
                     .with("found", "" + (number == 1))
                     .with("chaos", "true")
                     .with("auth", "none,visitor")
@@ -115,6 +198,9 @@ final class LocalCluster implements AutoCloseable {
                     .with("gossip", "127.0.0.1:" + ports.gossip(k))
                     .with("backup-dir", directory().resolve(data + ".backups").toString())
                     .with("peer", peers);
+            if (!cell.equals(NO_CELL)) {
+                config = config.with("cell", cell);
+            }
             return small(
                     ports.redisBase() == null ? config : config.with("redis", hosts.clients() + ":" + ports.redis(k)));
         } catch (IllegalArgumentException e) {
@@ -147,7 +233,8 @@ final class LocalCluster implements AutoCloseable {
                 .with("stop-ship-timeout", "1s");
     }
 
-    private Path directory() {
+    /** Where the nodes keep their data. */
+    synchronized Path directory() {
         if (given != null) {
             return given;
         }
@@ -161,24 +248,34 @@ final class LocalCluster implements AutoCloseable {
         return temporary;
     }
 
-    private void awaitMeeting(Time time) {
+    private static void await(BooleanSupplier done, String otherwise, Time time) {
         long start = time.nanos();
-        while (!haveMet()) {
+        while (!done.getAsBoolean()) {
             if (time.nanos() - start > MEETING_TIME.toNanos()) {
-                throw new Failure(ExitCode.BUG, "the nodes do not find each other: run again with -v to see why");
+                throw new Failure(ExitCode.BUG, otherwise + ": run again with -v to see why");
             }
             time.pause(PAUSE);
         }
     }
 
     private boolean haveMet() {
-        List<LocalNode> all = nodes();
-        return all.stream()
+        return nodes().stream()
                 .allMatch(node -> node.node().view().peers().stream()
                                         .filter(PeerStatus::isUp)
                                         .count()
-                                >= all.size() - 1
+                                >= nodes(node.cell()).size() - 1
                         && hasItsSiblings(node.node()));
+    }
+
+    /** Only the nodes of this process count. The map may name others, which a person has started. */
+    private boolean gatewaysAreLinked() {
+        List<String> urls = nodes().stream().map(LocalNode::admin).toList();
+        return gateways().stream()
+                .map(local -> local.gateway().status())
+                .allMatch(status -> status.ready()
+                        && status.cells().stream()
+                                .flatMap(cell -> cell.links().stream())
+                                .allMatch(link -> link.up() || !urls.contains(link.url())));
     }
 
     /** Until then the first taps would be on one disk only. */
@@ -191,10 +288,21 @@ final class LocalCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
+    /** The nodes of one cell, in the order of their ports. */
+    synchronized List<LocalNode> nodes(String cell) {
+        return nodes.stream().filter(node -> node.cell().equals(cell)).toList();
+    }
+
+    /** In the order of their ports; empty without cells. */
+    synchronized List<LocalGateway> gateways() {
+        return List.copyOf(gateways);
+    }
+
     @Override
     public synchronized void close() {
         if (!closed) {
             closed = true;
+            gateways.forEach(local -> local.gateway().close());
             nodes.forEach(node -> node.node().close());
             if (temporary != null) {
                 try {
@@ -209,12 +317,20 @@ final class LocalCluster implements AutoCloseable {
     /**
      * A node in this process.
      *
+     * @param cell empty without cells
      * @param http its URL for clients
      * @param admin its URL for operators
      */
-    record LocalNode(String region, String name, Node node, String http, String admin, String gossip) {
+    record LocalNode(String cell, String region, String name, Node node, String http, String admin, String gossip) {
         Optional<String> redis() {
             return node.redisAddress().map(NodeCommand::text);
+        }
+    }
+
+    /** A gateway in this process, and its URLs for clients and for operators. */
+    record LocalGateway(String region, Gateway gateway, String http, String admin) {
+        Optional<String> redis() {
+            return gateway.redisAddress().map(NodeCommand::text);
         }
     }
 
@@ -242,6 +358,11 @@ final class LocalCluster implements AutoCloseable {
                         "--port: " + base + " (expected: " + least + " to " + most + ", or 0 for free ports)");
             }
             return new Ports(base, null);
+        }
+
+        /** The ports that follow so many others, without Redis. */
+        Ports after(int taken) {
+            return new Ports(http(taken), null);
         }
 
         Ports withRedis(Integer first) {

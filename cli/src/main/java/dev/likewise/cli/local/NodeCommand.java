@@ -71,7 +71,7 @@ public final class NodeCommand extends BaseCommand {
     protected int run(Output output) {
         NodeConfig config = config();
         if (printConfig) {
-            print(config, output);
+            print(config.effective(), output);
         } else {
             run(config, output);
         }
@@ -80,14 +80,14 @@ public final class NodeCommand extends BaseCommand {
 
     private NodeConfig config() {
         try {
-            return NodeConfig.parse(flags(settings), environment());
+            return NodeConfig.parse(flags(settings), environment(shell));
         } catch (IllegalArgumentException e) {
             throw Failure.usage(e.getMessage() + ": see 'likewise node --help'", e);
         }
     }
 
     /** {@code LIKEWISE_ADMIN} is a URL for client commands, but an address for nodes. A node ignores a URL. */
-    private Map<String, String> environment() {
+    static Map<String, String> environment(Shell shell) {
         Map<String, String> environment = new LinkedHashMap<>(shell.environment());
         if (environment.getOrDefault(ADMIN_VARIABLE, "").contains("://")) {
             environment.remove(ADMIN_VARIABLE);
@@ -95,11 +95,11 @@ public final class NodeCommand extends BaseCommand {
         return environment;
     }
 
-    private static void print(NodeConfig config, Output output) {
+    static void print(Map<String, String> settings, Output output) {
         if (output.isJson()) {
-            output.json(config.effective());
+            output.json(settings);
         } else {
-            config.effective().forEach((name, value) -> output.line(property(name, value)));
+            settings.forEach((name, value) -> output.line(property(name, value)));
         }
     }
 

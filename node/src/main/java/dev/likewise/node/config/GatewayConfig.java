@@ -97,7 +97,7 @@ public final class GatewayConfig {
             "filter-taps");
 
     /** Where a gateway's default is not a node's. Its read threads wait for the network, so it needs more of them. */
-    private static final Map<String, String> DEFAULTS = Map.of("name", "gateway", "read-threads", "64");
+    static final Map<String, String> DEFAULTS = Map.of("name", "gateway", "read-threads", "64");
 
     /** Settings that a node needs and a gateway never reads. */
     private static final Map<String, String> UNUSED =
@@ -147,7 +147,10 @@ public final class GatewayConfig {
 
     /** As {@link NodeConfig#parse}, for a gateway. */
     public static GatewayConfig parse(Map<String, List<String>> flags, Map<String, String> environment) {
-        SettingSources sources = new SettingSources(ITEMS, flags, environment);
+        // The image sets these two for a node.
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.keySet().removeAll(Set.of("LIKEWISE_DATA", "LIKEWISE_GOSSIP"));
+        SettingSources sources = new SettingSources(ITEMS, flags, variables);
         return new GatewayConfig(sources.given, sources.warnings);
     }
 

@@ -15,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 enum Console {
     /** All nodes of this process, with faults and scenarios. */
     DEVELOPMENT("development"),
+    /** The gateways of this process, and the cells behind them. */
+    CELLS("cells"),
     /** The one node whose admin port this is. */
     OPERATOR("operator");
 
@@ -27,6 +29,7 @@ enum Console {
 
     /** All files except the page itself. */
     static final List<String> FILES = List.of(
+            "cells.js",
             "columns.js",
             "comments.js",
             "console.css",

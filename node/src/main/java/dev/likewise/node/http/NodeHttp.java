@@ -144,7 +144,7 @@ public final class NodeHttp implements AutoCloseable {
                     new Dispatcher(
                             new Router(with(
                                     with(publicRoutes(settings, cors), role.routesForGateways()),
-                                    neighbours.map(NodeHttp::developmentRoutes).orElse(List.of()))),
+                                    neighbours.map(this::developmentRoutes).orElse(List.of()))),
                             rates.gate(),
                             rates.users(auth.credentials()),
                             cors,
@@ -207,9 +207,9 @@ public final class NodeHttp implements AutoCloseable {
     }
 
     /** The additional routes of {@code dev}: the console that shows all nodes of this process, and an example. */
-    private static List<RouteSpec> developmentRoutes(Neighbours neighbours) {
+    private List<RouteSpec> developmentRoutes(Neighbours neighbours) {
         return with(
-                Console.DEVELOPMENT.routes(),
+                (role instanceof NodeRole ? Console.DEVELOPMENT : Console.CELLS).routes(),
                 List.of(
                         RouteSpec.get(RegionsMount.ROOT, new RegionsMount(neighbours)::list),
                         StaticResource.EXAMPLE_PAGE));

@@ -12,7 +12,10 @@ import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.config.Settings.TlsSettings;
 import dev.likewise.node.config.Settings.VisitorSettings;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Writes {@code docs/configuration.md}. */
 final class ConfigurationDocument {
@@ -72,7 +75,24 @@ final class ConfigurationDocument {
                     .filter(item -> !item.setting().fixed())
                     .forEach(item -> out.append(row(item)));
         });
+        gateways(out);
         return out.toString();
+    }
+
+    private static void gateways(StringBuilder out) {
+        List<SettingItem> own = SettingItem.of(GatewayConfig.GatewaySettings.class);
+        out.append("\n## Gateways\n\n`likewise gateway` reads its settings in the same three ways. It ignores"
+                + " `LIKEWISE_DATA` and `LIKEWISE_GOSSIP`, which the image sets for nodes. Only a gateway has"
+                + " these settings:\n\n| setting | value | default | meaning |\n|---|---|---|---|\n");
+        own.forEach(item -> out.append(row(item)));
+        out.append(GatewayConfig.ITEMS.keySet().stream()
+                .filter(NodeConfig.ITEMS::containsKey)
+                .sorted()
+                .collect(Collectors.joining("`, `", "\nIt also has these settings of a node: `", "`.\n")));
+        out.append(new TreeMap<>(GatewayConfig.DEFAULTS)
+                .entrySet().stream()
+                        .map(entry -> "`" + entry.getKey() + "=" + entry.getValue() + "`")
+                        .collect(Collectors.joining(", ", "\nThese defaults differ from a node's: ", ".\n")));
     }
 
     private static String row(SettingItem item) {

@@ -1,0 +1,105 @@
+package dev.likewise.cli.local;
+
+import dev.likewise.cli.command.BaseCommand;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.Node.LocalRegions;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.gateway.Gateway;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/** {@code likewise gateway}. */
+@Command(
+        name = "gateway",
+        customSynopsis = "likewise gateway --region R --cell-url CELL=URL... [--http H:P] [--admin H:P]%n"
+                + "                 [--config FILE] [--SETTING VALUE]...",
+        description = {
+            "Serves clients in front of several cells, until Ctrl-C. Holds no data.",
+            "Says 'ready' when it takes requests.",
+            "",
+            "  --region R               its region, like us; it prefers the nodes there",
+            "  --cell-url CELL=URL      a cell, and the admin port of one of its nodes; once for each node",
+            "  --cell-token-file FILE   the token for the nodes' admin ports",
+            "  --http H:P               where clients are served (default: 127.0.0.1:8080)",
+            "  --admin H:P              where operators are served (default: 127.0.0.1:7080)",
+            "  --config FILE            a properties file with settings",
+            "",
+            "docs/configuration.md lists all settings. A setting comes from the command line, else from"
+                    + " the environment (LIKEWISE_NAME), else from the file."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  likewise gateway --region us --cell-url a=http://a-us:7080 --cell-url b=http://b-us:7080",
+            "  likewise gateway --config gateway.properties --print-config"
+        })
+public final class GatewayCommand extends BaseCommand {
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    @Option(names = "--print-config", description = "Print the effective settings, with secrets masked, and exit.")
+    boolean printConfig;
+
+    @Unmatched
+    List<String> settings = new ArrayList<>();
+
+    public GatewayCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(Output output) {
+        GatewayConfig config = config();
+        if (printConfig) {
+            NodeCommand.print(config.effective(), output);
+            return ExitCode.OK;
+        }
+        try (Logs logs = Logs.of(config.shared());
+                Gateway gateway = start(config, Optional.empty())) {
+            shell.stop().onStop(logs::report);
+            shell.stop().onStop(gateway::close);
+            while (!gateway.status().ready() && !Thread.currentThread().isInterrupted()) {
+                shell.time().pause(PAUSE);
+            }
+            output.result(ready(gateway), "ready");
+            shell.stop().await();
+        }
+        return ExitCode.OK;
+    }
+
+    private GatewayConfig config() {
+        try {
+            return GatewayConfig.parse(NodeCommand.flags(settings), NodeCommand.environment(shell));
+        } catch (IllegalArgumentException e) {
+            throw Failure.usage(e.getMessage() + ": see 'likewise gateway --help'", e);
+        }
+    }
+
+    /** As {@link NodeCommand#start}. */
+    static Gateway start(GatewayConfig config, Optional<LocalRegions> console) {
+        try {
+            return console.isPresent() ? Gateway.start(config, console.get()) : Gateway.start(config);
+        } catch (IOException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
+    }
+
+    private static Map<String, Object> ready(Gateway gateway) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("ready", true);
+        json.put("http", NodeCommand.url(gateway.httpAddress()));
+        json.put("admin", NodeCommand.url(gateway.adminAddress()));
+        gateway.redisAddress().ifPresent(address -> json.put("redis", NodeCommand.text(address)));
+        return json;
+    }
+}

@@ -2547,6 +2547,8 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Division"
+        "403":
+          $ref: "#/components/responses/Problem"
         default:
           $ref: "#/components/responses/Problem"
   /v1/admin/cells:divide:
@@ -2571,6 +2573,8 @@ paths:
               schema:
                 $ref: "#/components/schemas/Division"
         "400":
+          $ref: "#/components/responses/Problem"
+        "403":
           $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
@@ -2601,6 +2605,8 @@ paths:
               schema:
                 $ref: "#/components/schemas/Division"
         "400":
+          $ref: "#/components/responses/Problem"
+        "403":
           $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"

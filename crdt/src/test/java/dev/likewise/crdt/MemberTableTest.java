@@ -27,6 +27,21 @@ class MemberTableTest {
     }
 
     @Test
+    void aCellLeavesWithAllItsMembersAndNeverComesBack() {
+        Member ofB = new Member(2, MOVED.gossip(), MOVED.http(), false, "b", false);
+        // An older version passes the entry on without its cell.
+        MemberTable both = MemberTable.EMPTY.with(EU, BEFORE).with(US, ofB).with(US, MOVED);
+
+        MemberTable apart = MemberTable.merge(both.without("b"), both);
+
+        assertThat(apart.active()).containsExactly(EU);
+        assertThat(apart.hasLeft("b")).isTrue();
+        assertThat(both.with(US, ofB.asRetired()).hasLeft("b")).isFalse();
+        assertThat(Canonical.MEMBER_TABLE.decode(Canonical.MEMBER_TABLE.encode(apart)))
+                .isEqualTo(apart);
+    }
+
+    @Test
     void addressesThatReadTheSameWhenJoinedAreStillTwo() {
         Member one = new Member(1, List.of("a\nb"), List.of(), false);
         Member other = new Member(1, List.of("a", "b"), List.of(), false);

@@ -1,5 +1,6 @@
 package dev.likewise.node.cell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,8 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -276,6 +279,7 @@ class DivisionTest {
                         .filter(one -> one.key().subject().id().equals("notes"))
                         .count()
                 == 2);
+        like("eu-a", "p", 400, 420);
         cutRegions(true);
 
         divide("eu-a", "b");
@@ -290,7 +294,34 @@ class DivisionTest {
         cutRegions(false);
 
         awaitApart("p");
-        assertThat(liked).hasSize(400);
+        assertThat(liked).hasSize(420);
+        for (String name : List.of("eu-a", "eu-b")) {
+            URI events = URI.create(
+                    "http://127.0.0.1:" + nodes.get(name).httpAddress().getPort() + "/v1/events?limit=1000");
+            try (InputStream in = events.toURL().openStream()) {
+                assertThat(new String(in.readAllBytes(), UTF_8))
+                        .contains("like_created")
+                        .doesNotContain("like_removed");
+            }
+        }
+    }
+
+    @Test
+    void ofTwoDivisionsAtOnceOneWinsWhenTheOtherCellIsRetired() throws Exception {
+        begin("eu-a", "eu-c", "eu-b");
+        like("eu-a", "p", 0, 200);
+        await().untilAsserted(() -> assertThatThrownBy(() -> order("eu-a", "b")).hasMessageContaining("is in cell c"));
+        // Each operator has asked a node that knew only one of the new cells.
+        CellMap map = nodes.get("eu-a").cell().map();
+        nodes.get("eu-b").cell().change(map.with("b", UserRange.ALL.middle(), URLS));
+        nodes.get("eu-c").cell().change(map.with("c", UserRange.ALL.middle(), URLS));
+        awaitWaitsFor("eu-a", "is in cell b, which is neither half");
+
+        ReplicaId loser = nodes.get("eu-b").view().self();
+        stop("eu-b");
+        nodes.get("eu-a").retirements().retire(loser);
+
+        awaitApart("p");
     }
 
     @Test

@@ -125,6 +125,8 @@ final class AdminCases {
                 .sendingJson("{}");
         List<ApiCase> all = new ArrayList<>(List.of(
                 look("/v1/admin/division"),
+                divide,
+                giveUp,
                 divide.named("a division without nodes")
                         .sendingJson("{\"into\":\"b\",\"urls\":[]}")
                         .refusedFor("urls"),
@@ -132,7 +134,6 @@ final class AdminCases {
                         .sendingJson("{\"into\":\"b\"}")
                         .refusedFor("into")));
         for (ApiCase order : List.of(divide, giveUp)) {
-            all.add(order);
             all.add(order.named("an order that does not fit the cell")
                     .after(running -> running.divisions.failure = new IllegalStateException("the halves are apart"))
                     .refused(409, "division-refused"));

@@ -164,10 +164,11 @@ class GatewayFeedsTest {
                 "us",
                 "eu");
         startGateway();
-        like("p", "a", 0, 1);
+        Client nearest = new Client(cell.get("us").httpAddress(), "ann");
+        nearest.like("p");
+        nearest.like("q");
         cell.awaitConverged();
-        Client nearest = new Client(cell.get("us").httpAddress(), "");
-        eventually(() -> assertThat(nearest.status("/v1/changes")).isEqualTo(410));
+        eventually(() -> assertThat(nearest.status("/v1/events?after=0")).isEqualTo(410));
 
         assertThat(read("/v1/changes?of=likes", "0").lines()).hasSize(2);
         String ofNode = nearest.ok("GET", "/v1/changes?after=end", "")

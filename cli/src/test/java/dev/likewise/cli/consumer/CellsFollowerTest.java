@@ -8,7 +8,6 @@ import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.Ledger.Cause;
 import dev.likewise.cli.consumer.Ledger.Move;
 import dev.likewise.cli.shell.Time;
-import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +66,7 @@ class CellsFollowerTest {
         like(b.get("us"), "b", 0, 10);
         follow();
         awaitSum(20);
+        assertThat(follower.replicas()).as("an archive knows its cells by them").hasSize(2);
         like(b.get("us"), "b", 10, 15);
         String admin = "127.0.0.1:" + b.get("us").adminAddress().getPort();
 
@@ -88,33 +89,50 @@ class CellsFollowerTest {
     }
 
     @Test
-    void otherRangesMakeAnExportThatNeitherLosesNorDoublesALike() throws Exception {
+    void aDivisionNeitherLosesNorDoublesALike() throws Exception {
         TestCluster cluster = cells.cell("a", "us");
         Node a = cluster.get("us");
         gateway = cells.gateway("us");
         like(a, "a", 0, 40);
-        Node b = cluster.start(cluster.config("eu").with("cell", "b"));
+        Node b = cluster.start(cluster.config("us", "us-2").with("cell", "b"));
         cluster.awaitConverged();
         follow();
         awaitSum(40);
         like(a, "a", 40, 41);
         awaitSum(41);
 
-        a.cell().change(a.cell().map().with("b", UserRange.ALL.middle(), List.of(TestCells.adminUrl(b))));
+        await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(ExecutionException.class)
+                .until(() -> {
+                    a.divisions()
+                            .divide("b", List.of(TestCells.adminUrl(b)))
+                            .toCompletableFuture()
+                            .get();
+                    return true;
+                });
         await().atMost(LIMIT).until(() -> exports() >= 2 && b.view().notReady().isEmpty());
         like(a, "a", 100, 105);
         like(b, "b", 100, 105);
+        await().atMost(LIMIT).until(() -> !a.cell().isDividing() && !b.cell().isDividing());
+        like(a, "a", 105, 106);
+        like(b, "b", 105, 106);
 
-        awaitSum(51);
-        assertThat(moves).hasSize(51).noneMatch(move -> move.cause() == Cause.DROPPED);
+        awaitSum(53);
+        assertThat(moves)
+                .noneMatch(move -> move.cause() == Cause.DROPPED)
+                .filteredOn(move -> move.delta() != 0)
+                .hasSize(53);
     }
 
-    private void like(Node node, String cell, int from, int to) throws Exception {
-        TestCluster.await(TestCells.usersOf(gateway.map(), cell)
-                .skip(from)
-                .limit(to - from)
-                .map(user -> TestCluster.tap(node, "p", user, true))
-                .toList());
+    /** A node that divides may refuse taps for a moment. */
+    private void like(Node node, String cell, int from, int to) {
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> TestCluster.await(TestCells.usersOf(gateway.map(), cell)
+                        .skip(from)
+                        .limit(to - from)
+                        .map(user -> TestCluster.tap(node, "p", user, true))
+                        .toList()));
     }
 
     private void follow() {

@@ -199,7 +199,7 @@ class DivisionTest {
                         new Comment(Comment.Status.VISIBLE, "u1", "words", "", 0).add(Comment.timeIn(WORDS.member()))));
         DatedTaps.write(
                 nodes.get("us-a").taps(), List.of(new Dated(RegisterKey.base("old"), 70, HybridTimestamp.ofMicros(1))));
-        awaitCounts("quiet");
+        cluster.awaitConverged();
         Set<ReplicaId> replicas = nodes.get("eu-a").view().members().active();
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Void> traffic =

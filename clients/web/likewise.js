@@ -389,6 +389,7 @@ class Live {
   #closed = false;
   #greetedAt = null;
   #attempts = 0; // since the last socket that was steady
+  #worked = false; // a socket was steady, so sockets are not blocked
   #retryMs = 0; // the wait that the node's goodbye asked for
   #asked = new Set();
   #with = []; // what was asked for beside the counts
@@ -507,10 +508,13 @@ class Live {
     this.#drop();
     const isHopeless = code === 4401 && !this.#hooks.expired();
     this.#attempts += 1;
-    const refused = isHopeless || code === 1008 || code === 4403 || this.#attempts > 3;
-    if (refused) this.#attempts = 3; // one more failure starts a long pause
+    const refused = isHopeless || code === 1008 || code === 4403;
+    const pauses = refused || this.#attempts > 3;
+    if (pauses) this.#attempts = 3; // one more failure starts a long pause
+    // The clients of a killed server fail together, until the balancer notices. They come back spread over a minute.
+    const pause = this.#worked && !refused ? MINUTE * (0.5 + this.#o.random()) : SOCKETLESS;
     // Wait 0.5 to 1.5 times as long as asked, because a node that stops says goodbye to all clients at once.
-    const wait = Math.max(refused ? SOCKETLESS : backoff(this.#o, this.#attempts), goodbye * (0.5 + this.#o.random()));
+    const wait = Math.max(pauses ? pause : backoff(this.#o, this.#attempts), goodbye * (0.5 + this.#o.random()));
     this.#timer = this.#o.setTimeout(() => {
       this.#timer = null;
       this.update();
@@ -525,7 +529,10 @@ class Live {
     this.#socket = this.#timer = this.#saying = null;
     this.#retryMs = 0;
     this.#o.clearTimeout(this.#silence);
-    if (this.#greetedAt !== null && this.#o.now() - this.#greetedAt >= STEADY) this.#attempts = 0;
+    if (this.#greetedAt !== null && this.#o.now() - this.#greetedAt >= STEADY) {
+      this.#attempts = 0;
+      this.#worked = true;
+    }
     this.#missed ||= this.#greetedAt !== null;
     this.#greetedAt = null;
     this.#asked = new Set();

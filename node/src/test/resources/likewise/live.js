@@ -244,6 +244,22 @@ export const tests = {
     }
   },
 
+  async theViewersOfAKilledServerAreBackWithinTwoMinutesButNotAtOnce() {
+    for (const [random, wait] of [[0, 30_000], [1, 90_000]]) {
+      const { clock, opened } = await greeted({ random: () => random, retryMinMs: 100 });
+      await clock.advance(30_000);
+      for (let i = 0; i < 3; i += 1) {
+        opened[i].close(1006);
+        await clock.advance(400);
+      }
+      opened[3].close(1006);
+      await clock.advance(wait - 1);
+      equal(opened.length, 4, `sockets before ${wait}`);
+      await clock.advance(1);
+      equal(opened.length, 5, `sockets after ${wait}`);
+    }
+  },
+
   async whereSocketsAreRefusedPostsArePolled() {
     for (const closeAll of [async (all) => { all.opened[0].close(4403); }, async (all) => { all.opened[0].close(1008); }, async (all) => {
       for (let i = 0; i < 4; i += 1) {

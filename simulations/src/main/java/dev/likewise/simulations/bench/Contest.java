@@ -129,6 +129,7 @@ final class Contest {
     private static Map<String, Double> measure(Map<String, Long> pids, Lab.Task<Sample> turn) throws IOException {
         Map<String, Long> before = cpuNanos(pids);
         Map<String, Long> threadsBefore = threadNanos(pids);
+        Map<String, Long> compilersBefore = compilerNanos(pids);
         Sample sample = turn.run();
         Map<String, Long> after = cpuNanosAtRest(pids);
         double operations = (double) sample.acknowledged();
@@ -138,6 +139,10 @@ final class Contest {
         if (pids.size() > 1) {
             after.forEach((node, nanos) ->
                     figures.put(Result.CPU + "_" + node, (nanos - before.get(node)) / 1e3 / operations));
+            compilerNanos(pids)
+                    .forEach((node, nanos) -> figures.put(
+                            Result.CPU + "_" + node + "_jit",
+                            Math.max(0, nanos - compilersBefore.get(node)) / 1e3 / operations));
         }
         threadNanos(pids)
                 .forEach((threads, nanos) -> figures.put(
@@ -206,6 +211,14 @@ final class Contest {
                 }
             }
         }
+        return nanos;
+    }
+
+    /** The CPU time of each process's optimising compiler. A gateway and a node do not warm up at the same speed. */
+    private static Map<String, Long> compilerNanos(Map<String, Long> pids) {
+        Map<String, Long> nanos = new TreeMap<>();
+        pids.forEach(
+                (name, pid) -> nanos.put(name, threadNanos(Map.of(name, pid)).getOrDefault("jit", 0L)));
         return nanos;
     }
 

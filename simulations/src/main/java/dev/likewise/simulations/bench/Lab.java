@@ -104,6 +104,11 @@ final class Lab implements AutoCloseable {
         return all;
     }
 
+    /** So many cells of this checkout, behind a gateway. */
+    Server cells(String name, int number) throws IOException {
+        return server(name, () -> new Cells(this, name, plan.checkouts().get("likewise"), number, plan));
+    }
+
     private Server server(String name, Task<Server> start) throws IOException {
         if (!servers.containsKey(name)) {
             servers.put(name, start.run());
@@ -132,7 +137,7 @@ final class Lab implements AutoCloseable {
         int divisor = 30;
         if (!load.protocol().equals(Protocol.NO_OP) && warm.add(load.protocol().name())) {
             int forNodes = warm.size() == 1 ? 1 : 3;
-            divisor = server instanceof Nodes ? forNodes : 6;
+            divisor = server instanceof Nodes || server instanceof Cells ? forNodes : 6;
         }
         generator.run(load, plan.warmUp / divisor);
         server.settle();

@@ -140,6 +140,11 @@ final class Nodes implements Server {
         return protocol.wire() == Wire.RESP ? redis : http(measured);
     }
 
+    /** The admin port of the first node. */
+    String adminUrl() {
+        return all.get(0).process().adminUrl();
+    }
+
     /** False for a checkout from before comments. */
     boolean takesComments() {
         return takesComments;
@@ -215,7 +220,8 @@ final class Nodes implements Server {
     /** Whether all nodes have the counts of this traffic now. */
     boolean shows(Traffic traffic) {
         List<String> posts = traffic.posts();
-        return posts.isEmpty() || all.stream().allMatch(node -> traffic.explains(0, counts(node, traffic, posts)));
+        return posts.isEmpty()
+                || all.stream().allMatch(node -> traffic.explains(0, counts(node.client(), traffic, posts)));
     }
 
     /**
@@ -230,7 +236,8 @@ final class Nodes implements Server {
             int from = next;
             List<String> some = posts.subList(from, Math.min(posts.size(), from + LOOKUP_POSTS));
             polling().until(() -> {
-                boolean right = all.stream().allMatch(node -> traffic.explains(from, counts(node, traffic, some)));
+                boolean right =
+                        all.stream().allMatch(node -> traffic.explains(from, counts(node.client(), traffic, some)));
                 if (!right) {
                     lastWrong.set(System.nanoTime());
                 }
@@ -240,9 +247,8 @@ final class Nodes implements Server {
         return lastWrong.get();
     }
 
-    private static List<Long> counts(Node node, Traffic traffic, List<String> posts) {
-        var counts = node.client()
-                .freshCounts(Who.ANONYMOUS, posts, traffic.isComments())
+    static List<Long> counts(NodeClient client, Traffic traffic, List<String> posts) {
+        var counts = client.freshCounts(Who.ANONYMOUS, posts, traffic.isComments())
                 .value()
                 .posts();
         return posts.stream()

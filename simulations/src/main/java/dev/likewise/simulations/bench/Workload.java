@@ -20,6 +20,7 @@ enum Workload {
     COMMENT_ADDS(Stage.COMMENTS, "new users comment on one post and on many posts, beside likes of one post"),
     COMMENT_FEED(Stage.COMMENTS, "pages of 20 posts with reactions and two comments each, beside plain pages"),
     ACKS(Stage.SIBLINGS, "one tap at a time in a region of two nodes, with acks region and acks node"),
+    CELLS(Stage.CELLS, "hot-post through a gateway over one cell and over two, beside a node alone"),
     APPLY_REMOTE(Stage.WORLD, "a region applies the likes that the other regions take"),
     HEAL(Stage.WORLD, "a region is cut off, both sides take likes, and the cut heals");
 
@@ -29,6 +30,7 @@ enum Workload {
         FEED,
         COMMENTS,
         SIBLINGS,
+        CELLS,
         WORLD
     }
 

@@ -4,6 +4,7 @@ import dev.likewise.simulations.bench.Generator.Load;
 import dev.likewise.simulations.bench.Generator.Sample;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,7 @@ final class Workloads {
             case COMMENT_ADDS -> new CommentWorkloads(lab, plan, contest).adds();
             case COMMENT_FEED -> new CommentWorkloads(lab, plan, contest).feed();
             case ACKS -> acks();
+            case CELLS -> cells();
             case APPLY_REMOTE -> applyRemote();
             case HEAL -> heal();
         }
@@ -181,6 +183,15 @@ final class Workloads {
             for (Nodes nodes : lab.nodes("-acks-" + acks, shape)) {
                 contest.enter(nodes.name(), nodes, nodes.load(Protocol.HTTP, Traffic.likes(1), 1));
             }
+        }
+    }
+
+    private void cells() throws IOException {
+        List<Server> servers = new ArrayList<>(lab.nodes());
+        servers.add(lab.cells("one-cell", 1));
+        servers.add(lab.cells("two-cells", 2));
+        for (Server server : servers) {
+            contest.enter(server.name(), server, server.load(Protocol.HTTP, Traffic.likes(1), plan.connections));
         }
     }
 

@@ -81,7 +81,7 @@ public final class Child implements AutoCloseable {
     }
 
     /** Throws {@link IllegalStateException} with the exit code and the last lines, if the process has ended. */
-    void requireAlive() {
+    public void requireAlive() {
         if (!process.isAlive()) {
             List<String> lines = printed().lines().toList();
             throw new IllegalStateException("the process ended with exit code " + process.exitValue() + ". "

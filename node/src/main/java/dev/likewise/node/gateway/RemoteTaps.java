@@ -14,6 +14,7 @@ import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.TapService;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -51,6 +53,11 @@ final class RemoteTaps implements Taps, Siblings {
     /** How long the answer of a durable tap waits for the other cells' parts. Then it leaves without a count. */
     private static final long PARTS_MILLIS = 1_000;
 
+    /** How long a write of a batch or of Redis waits for room in its cell, as it would on a node. */
+    private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long ROOM_PAUSE_MILLIS = 100;
+
     private final Cells cells;
     private final Parts parts;
     private final RemoteReads reads;
@@ -72,8 +79,11 @@ final class RemoteTaps implements Taps, Siblings {
     /**
      * Sends a write when the one before it on the same register has ended. Otherwise a write that is sent again could
      * overtake the next one.
+     *
+     * @param roomNanos how long the write is sent again while its cell is overloaded
      */
-    private CompletableFuture<CallReply> write(RegisterKey key, Supplier<Call.Builder> call) {
+    private CompletableFuture<CallReply> write(RegisterKey key, Supplier<Call.Builder> call, long roomNanos) {
+        long until = System.nanoTime() + roomNanos;
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<Void> before = underWay.put(key, ended);
         boolean ofUser = UserRange.placed(key.subject()) == UserRange.Placed.BY_SUBJECT;
@@ -87,11 +97,22 @@ final class RemoteTaps implements Taps, Siblings {
             });
         });
         // Not on the same thread: a long queue of failures must not end by recursion.
-        return (before == null ? writing.get() : before.thenComposeAsync(done -> writing.get()))
+        return (before == null ? withRoom(writing, until) : before.thenComposeAsync(done -> withRoom(writing, until)))
                 .whenComplete((reply, failure) -> {
                     underWay.remove(key, ended);
                     ended.complete(null);
                 });
+    }
+
+    private static CompletableFuture<CallReply> withRoom(
+            Supplier<CompletableFuture<CallReply>> writing, long untilNanos) {
+        return writing.get().exceptionallyCompose(failure -> {
+            if (!Cells.is(failure, ProblemType.OVERLOADED) || System.nanoTime() - untilNanos >= 0) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            Executor later = CompletableFuture.delayedExecutor(ROOM_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> withRoom(writing, untilNanos));
+        });
     }
 
     @Override
@@ -106,7 +127,7 @@ final class RemoteTaps implements Taps, Siblings {
                 key.subject(), new Subject(Relation.HIDES_COUNT, key.subject().id()));
         // The other cells' parts travel while the tap waits for its disk.
         CompletableFuture<?> others = parts.read(cells.map(), shown, rangeOf(key));
-        write(key, call).whenComplete((reply, failure) -> {
+        write(key, call, 0).whenComplete((reply, failure) -> {
             if (failure != null) {
                 errand.answered(ForwardAnswer.newBuilder()
                         .setProblem(problem(failure).toForward())
@@ -154,7 +175,7 @@ final class RemoteTaps implements Taps, Siblings {
             return Accepted.OVERLOADED;
         }
         CompletableFuture<CallReply> written = knowsAge(tap.request().age())
-                ? write(tap.key(), () -> call(tap))
+                ? write(tap.key(), () -> call(tap), ROOM_NANOS)
                 : CompletableFuture.failedFuture(
                         TapService.unknown("the gateway stood still, so the age of the tap is not known"));
         written.whenComplete((reply, failure) -> {

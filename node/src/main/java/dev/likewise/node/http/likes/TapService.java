@@ -208,6 +208,15 @@ public final class TapService {
     }
 
     void takeAtHome(TapRequest tap, Reply reply) {
+        if (siblings.areCells() && tap.receiptKey().isPresent()) {
+            // A gateway sends the taps of one like in turn. So the home cannot see that a retry waits for its key.
+            claimAndTake(tap, reply, System.nanoTime() + KEY_WAIT_NANOS);
+        } else {
+            sendHome(tap, reply);
+        }
+    }
+
+    private void sendHome(TapRequest tap, Reply reply) {
         if (siblings.isHomeOf(tap.user())) {
             takeHere(tap, reply);
         } else if (taps.knowsAge(tap.age())) {
@@ -517,7 +526,9 @@ public final class TapService {
 
     /** Nearly all keys are new, and memory can tell that. Such a tap needs no read thread. */
     private void takeClaimed(TapRequest tap, Reply reply) {
-        if (!tap.strict()
+        if (siblings.areCells()) {
+            sendHome(tap, reply);
+        } else if (!tap.strict()
                 && receipts.isSurelyAbsent(tap.user(), tap.receiptKey().orElseThrow())) {
             submit(new Pending(tap, reply));
         } else {

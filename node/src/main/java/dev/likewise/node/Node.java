@@ -15,6 +15,7 @@ import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.Neighbours;
 import dev.likewise.node.http.NodeHttp;
+import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.peer.Addresses;
 import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
@@ -162,6 +163,11 @@ public final class Node implements AutoCloseable {
     /** The port for other nodes. */
     public InetSocketAddress gossipAddress() {
         return instance.gossipAddress();
+    }
+
+    /** What the ports have counted. */
+    public HttpCounters counters() {
+        return instance.backend().observed().counters();
     }
 
     public Taps taps() {

@@ -3315,7 +3315,7 @@ components:
         text/event-stream:
           schema:
             type: string
-            pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
+            pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_.~-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
     Changes:
       description: |
         One page. It may be empty although more follows. If a cell does not answer, a gateway names it in the header

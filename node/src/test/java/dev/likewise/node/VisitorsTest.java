@@ -72,8 +72,8 @@ class VisitorsTest {
                 dir.resolve("accounts"),
                 "auth=jwt,visitor\njwt-secret-file=" + dir.resolve("jwt") + "\nvisitor-key-file=" + dir.resolve("key"));
         cluster = new TestCluster(dir);
-        us = cluster.start(config("us"));
-        eu = cluster.start(config("eu"));
+        us = ThroughGateway.start(cluster, config("us"));
+        eu = ThroughGateway.start(cluster, config("eu"));
     }
 
     private static NodeConfig config(String region) {
@@ -91,18 +91,18 @@ class VisitorsTest {
 
     @AfterEach
     void heal() {
-        us.faults().orElseThrow().healLink("eu");
+        ThroughGateway.cells(us).forEach(node -> node.faults().orElseThrow().healLink("eu"));
     }
 
     private static void cut() {
-        cluster.awaitConverged();
-        us.faults().orElseThrow().putLinkFault("eu", CUT);
+        ThroughGateway.awaitConverged(cluster);
+        ThroughGateway.cells(us).forEach(node -> node.faults().orElseThrow().putLinkFault("eu", CUT));
     }
 
     private static Answer call(Node node, String method, String path, String token, Map<String, ?> body) {
         try {
-            HttpRequest.Builder request = HttpRequest.newBuilder(
-                            URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + path))
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
+                            "http://127.0.0.1:" + ThroughGateway.http(node).getPort() + path))
                     .header("Content-Type", "application/json")
                     .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
             if (!token.isEmpty()) {
@@ -154,24 +154,31 @@ class VisitorsTest {
     /** At rest, exactly these users like the post, and the count says so, in both regions. */
     private void assertAtRest(String post, String... users) {
         heal();
-        cluster.awaitConverged();
+        ThroughGateway.awaitConverged(cluster);
         for (Node node : List.of(us, eu)) {
-            assertThat(node.reads().members(Subject.post(post), "", 100))
+            assertThat(ThroughGateway.cells(node))
+                    .flatMap(cell -> cell.reads().members(Subject.post(post), "", 100))
                     .extracting(liker -> liker.member())
-                    .containsExactly(users);
-            await().atMost(Duration.ofSeconds(30)).until(() -> TestCluster.count(node, post) == users.length);
+                    .containsExactlyInAnyOrder(users);
+            await().atMost(Duration.ofSeconds(30)).until(() -> ThroughGateway.count(node, post) == users.length);
         }
     }
 
     @Test
     void anAdoptionKeepsTheReaction() throws Exception {
         String token = visitor(us);
-        DatedTaps.change(us.taps(), Map.of(RegisterKey.like("loved", idOf(token)), CountingRule.put(1, Body.NONE)));
+        DatedTaps.change(
+                ThroughGateway.cellOf(us, idOf(token)).taps(),
+                Map.of(RegisterKey.like("loved", idOf(token)), CountingRule.put(1, Body.NONE)));
 
         assertThat(adopt(us, "lover", token).adopted()).isOne();
 
         assertAtRest("loved", "lover");
-        assertThat(us.reads().columns(Subject.post("loved")).count(1)).isOne();
+        assertThat(ThroughGateway.cellOf(us, "lover")
+                        .reads()
+                        .columns(Subject.post("loved"))
+                        .count(1))
+                .isOne();
     }
 
     @Test
@@ -301,7 +308,7 @@ class VisitorsTest {
         assertThat(adopted).containsOnlyOnce(1);
         String winner = "ring" + adopted.indexOf(1);
         tap(us, token, "wanted", true);
-        cluster.awaitConverged();
+        ThroughGateway.awaitConverged(cluster);
         assertThat(adopt(eu, "late", token).adopted()).isZero();
         assertThat(adopt(eu, winner, token).adopted()).isEqualTo(1);
         assertAtRest("wanted", winner);

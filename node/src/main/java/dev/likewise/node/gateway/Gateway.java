@@ -181,6 +181,11 @@ public final class Gateway implements AutoCloseable {
         return http;
     }
 
+    /** The cells, as the routes see them. */
+    public HttpBackend.Core backend() {
+        return backend;
+    }
+
     public HttpCounters counters() {
         return backend.observed().counters();
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
@@ -53,7 +54,7 @@ final class Site implements AutoCloseable {
         for (String rate : List.of("rate-user", "rate-address", "rate-comments", "rate-comments-address")) {
             config = config.with(rate, "0");
         }
-        Node node = cluster.start(more.apply(config));
+        Node node = ThroughGateway.start(cluster, more.apply(config));
         eventually(() -> assertThat(node.view().notReady()).isEmpty());
         return node;
     }
@@ -126,7 +127,7 @@ final class Site implements AutoCloseable {
 
         /** @param body an empty map sends none */
         CompletableFuture<Answer> send(String method, String path, Map<String, ?> body, String... headers) {
-            int port = (path.startsWith("/v1/admin/") ? node.adminAddress() : node.httpAddress()).getPort();
+            int port = (path.startsWith("/v1/admin/") ? node.adminAddress() : ThroughGateway.http(node)).getPort();
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                     .timeout(PATIENCE)
                     .header("Content-Type", "application/json")

@@ -3,9 +3,12 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.Stamp;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -79,13 +82,23 @@ class BatchTest {
                 line("u3", "p", "unlike"),
                 line("u1", "q", "like"),
                 ""));
+        // A gateway keeps the order of the lines of one like, but not that of different likes.
+        Stamp newest = Collections.max(List.of(
+                running.node.register("q", "u1").stamp(),
+                running.node.register("p", "u1").stamp(),
+                running.node.register("p", "u2").stamp(),
+                running.node.register("p", "u3").stamp()));
 
         assertThat(result)
                 .containsEntry("accepted", 5L)
                 .containsEntry("changed", 4L)
                 .containsEntry("rejected", List.of())
                 .containsEntry(
-                        "version", running.node.register("q", "u1").stamp().toString());
+                        "version",
+                        (ThroughGateway.isOn()
+                                        ? newest
+                                        : running.node.register("q", "u1").stamp())
+                                .toString());
         assertThat(count("p")).isEqualTo(1);
         assertThat(count("q")).isEqualTo(1);
     }
@@ -165,6 +178,7 @@ class BatchTest {
         await().until(() -> held.size() == 1);
 
         assertThat(rejectedLines(result(batch(keyed("u", "p", "like", "k"))))).containsExactly(1L);
+        running.node.deliverBy((pending, completion) -> pending.executor().execute(completion));
         held.get(0).run();
         assertThat(result(first.join())).containsEntry("accepted", 1L);
         assertThat(result(batch(keyed("u", "p", "like", "k"))))

@@ -31,8 +31,8 @@ class CachingTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/posts/p/likes", "/v1/likes?posts=p", "/v1/likes?posts=p&user=u"})
     void countsSayHowFreshTheyAre(String path) {
-        running.node.freshness =
-                new Freshness(Instant.parse("1970-01-01T00:00:00Z"), new TreeSet<>(List.of("ap", "eu")), Map.of());
+        running.setFreshness(
+                new Freshness(Instant.parse("1970-01-01T00:00:00Z"), new TreeSet<>(List.of("ap", "eu")), Map.of()));
 
         String body = running.get(path).body();
 
@@ -89,9 +89,9 @@ class CachingTest {
     void regionsThatAgreeGiveTheSameTagWhateverTheTime() {
         running.like("p", "u");
         String tag = header(running.get(LIKES), "ETag");
-        running.node.freshness = new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of());
+        running.setFreshness(new Freshness(Instant.EPOCH, new TreeSet<>(), Map.of()));
         String later = header(running.get(LIKES), "ETag");
-        running.node.freshness = new Freshness(Instant.EPOCH, new TreeSet<>(List.of("eu")), Map.of());
+        running.setFreshness(new Freshness(Instant.EPOCH, new TreeSet<>(List.of("eu")), Map.of()));
         String behind = header(running.get(LIKES), "ETag");
 
         assertThat(later).isEqualTo(tag);

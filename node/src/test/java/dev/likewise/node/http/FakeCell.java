@@ -6,18 +6,24 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import java.util.Optional;
 
-/** The cell "main". It takes each map. */
+/** A cell that takes each map. */
 final class FakeCell implements OwnCell {
+    private final String name;
     private final Reads reads;
     private volatile CellMap map = CellMap.EMPTY;
 
     FakeCell(Reads reads) {
+        this("main", reads);
+    }
+
+    FakeCell(String name, Reads reads) {
+        this.name = name;
         this.reads = reads;
     }
 
     @Override
     public String name() {
-        return "main";
+        return name;
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
+import dev.likewise.crdt.UserRange;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
@@ -66,6 +67,8 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     static final ReplicaId OTHER = ReplicaId.of("eu", "eu-1", "0bb");
 
     static final int SHARDS = 4;
+    static final UserRange LOWER = new UserRange(0, UserRange.ALL.middle());
+    static final UserRange UPPER = new UserRange(UserRange.ALL.middle(), UserRange.POSITIONS);
 
     /** How a tap's answer reaches the pending tap. */
     interface Delivery {
@@ -79,8 +82,11 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
 
     final FakeEvents events = new FakeEvents(SHARDS, this::members, this::failIfTold);
     private final Map<RegisterKey, Register> registers = new TreeMap<>();
-    private final Map<Subject, PnVector> columns = new TreeMap<>();
-    private volatile CountWatch watch = CountWatch.NONE;
+    /** The columns of each half of the users, so that the node can also be two cells; see {@link FakeHalf}. */
+    private final Map<UserRange, Map<Subject, PnVector>> columns =
+            Map.of(LOWER, new TreeMap<>(), UPPER, new TreeMap<>());
+
+    private final Map<UserRange, CountWatch> watches = new ConcurrentHashMap<>();
     private final Map<String, Receipt> receipts = new ConcurrentHashMap<>();
     private final AtomicLong clock =
             new AtomicLong(HybridTimestamp.ofMicros(1_700_000_000_000_000L).packed());
@@ -122,6 +128,11 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
 
     @Override
     public Accepted submit(PendingTap tap) {
+        return submit(tap, UserRange.ALL);
+    }
+
+    /** @param range the users that the answer counts */
+    Accepted submit(PendingTap tap, UserRange range) {
         if (accepted != Accepted.TAKEN) {
             refusedTaps.incrementAndGet();
             return accepted;
@@ -131,7 +142,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
             return Accepted.TAKEN;
         }
         TapResult result = tap.writes()
-                ? apply(tap)
+                ? apply(tap, range)
                 : new TapResult(TapResult.Kind.SUPERSEDED, Register.NEVER, Register.NEVER, PnVector.EMPTY);
         if (result.kind() != TapResult.Kind.CLOCK_REFUSED) {
             tap.receipt(result).ifPresent(this::save);
@@ -140,9 +151,9 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         return Accepted.TAKEN;
     }
 
-    private synchronized TapResult apply(Input.Tap tap) {
+    private synchronized TapResult apply(Input.Tap tap, UserRange range) {
         Register old = registers.getOrDefault(tap.key(), Register.NEVER);
-        PnVector before = columns.getOrDefault(tap.key().subject(), PnVector.EMPTY);
+        PnVector before = sum(tap.key().subject(), range);
         if (clockWrong) {
             return new TapResult(TapResult.Kind.CLOCK_REFUSED, old, old, before);
         }
@@ -172,17 +183,22 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         int d = register.weight() - old.weight();
         registers.put(tap.key(), register);
         events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
-        PnVector after = before;
+        UserRange half = halfOf(tap.key());
+        PnVector after = sum(tap.key().subject(), half);
         for (ReplicaId column : CountingRule.columns(old, register, SELF)) {
             after = after.with(column, after.column(column).plus(CountingRule.correction(old, register, column)));
         }
-        columns.put(tap.key().subject(), after);
+        columns.get(half).put(tap.key().subject(), after);
         boolean changed = d != 0 || old.kind() != register.kind();
         if (d != 0 || (changed && tap.key().subject().relation() == Relation.COMMENT)) {
-            watch.changed(tap.key(), tap.present());
+            watchOf(half).changed(tap.key(), tap.present());
         }
-        watch.changed(tap.key().subject());
-        return new TapResult(changed ? TapResult.Kind.CHANGED : TapResult.Kind.UNCHANGED, register, old, after);
+        watchOf(half).changed(tap.key().subject());
+        return new TapResult(
+                changed ? TapResult.Kind.CHANGED : TapResult.Kind.UNCHANGED,
+                register,
+                old,
+                sum(tap.key().subject(), range));
     }
 
     @Override
@@ -201,26 +217,43 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         registers.put(
                 key, new Register(new Stamp(time, OTHER), present, present ? Credits.of(OTHER, 1) : Credits.NONE));
 
-        PnVector before = columns.getOrDefault(key.subject(), PnVector.EMPTY);
-        columns.put(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
-        watch.changed(key, present);
-        watch.changed(key.subject());
+        UserRange half = halfOf(key);
+        PnVector before = sum(key.subject(), half);
+        columns.get(half)
+                .put(key.subject(), before.with(OTHER, before.column(OTHER).plus(present ? 1 : 0)));
+        watchOf(half).changed(key, present);
+        watchOf(half).changed(key.subject());
     }
 
     /** The other region's column of a post, as it stands. */
     synchronized void setColumn(String post, PnCounter column) {
         Subject subject = Subject.post(post);
-        show(subject, columns.getOrDefault(subject, PnVector.EMPTY).with(OTHER, column));
+        columns.get(LOWER).put(subject, sum(subject, LOWER).with(OTHER, column));
+        watchOf(LOWER).changed(subject);
     }
 
-    private void show(Subject subject, PnVector now) {
-        columns.put(subject, now);
-        watch.changed(subject);
+    private static UserRange halfOf(RegisterKey key) {
+        return LOWER.has(key) ? LOWER : UPPER;
+    }
+
+    /** @param range all users, or a half */
+    private synchronized PnVector sum(Subject subject, UserRange range) {
+        return range.isAll()
+                ? PnVector.sum(sum(subject, LOWER), sum(subject, UPPER))
+                : columns.get(range).getOrDefault(subject, PnVector.EMPTY);
+    }
+
+    private CountWatch watchOf(UserRange half) {
+        return watches.getOrDefault(half, watches.getOrDefault(UserRange.ALL, CountWatch.NONE));
     }
 
     @Override
     public void watch(CountWatch by) {
-        watch = by;
+        watch(by, UserRange.ALL);
+    }
+
+    void watch(CountWatch by, UserRange range) {
+        watches.put(range, by);
     }
 
     synchronized Register register(String post, String user) {
@@ -239,15 +272,21 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
 
     @Override
     public PnVector columns(Subject subject) {
+        return columns(subject, UserRange.ALL);
+    }
+
+    PnVector columns(Subject subject, UserRange range) {
         failIfTold();
-        synchronized (this) {
-            return columns.getOrDefault(subject, PnVector.EMPTY);
-        }
+        return sum(subject, range);
     }
 
     @Override
-    public synchronized PnVector publishedColumns(Subject subject) {
-        PnVector found = published ? columns.getOrDefault(subject, PnVector.EMPTY) : null;
+    public PnVector publishedColumns(Subject subject) {
+        return publishedColumns(subject, UserRange.ALL);
+    }
+
+    synchronized PnVector publishedColumns(Subject subject, UserRange range) {
+        PnVector found = published ? sum(subject, range) : null;
         afterLook.getAndSet(() -> {}).run();
         return found;
     }

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.auth.TestTokens;
@@ -61,7 +62,8 @@ class LoggedRequestsTest {
             answers(running.like(POST, USER), 503);
             running.node.accepted = Taps.Accepted.NOT_WRITABLE;
             answers(running.like(POST, USER), 503);
-            answers(batch(running, line("like")), 503);
+            // A gateway rejects only the lines of the cell that refuses.
+            answers(batch(running, line("like")), ThroughGateway.isOn() ? 200 : 503);
             running.node.accepted = Taps.Accepted.OVERLOADED;
             answers(running.like(POST, USER), 503);
         }

@@ -14,8 +14,6 @@ import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TlsFiles;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,8 +42,7 @@ class RedisPortTest {
 
     private RedisSocket start(RunningNode node) throws IOException {
         running = node;
-        server = new RedisServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), node.node, node.node, node.http);
+        server = node.startRedis();
         return connect();
     }
 
@@ -231,7 +228,9 @@ class RedisPortTest {
 
     private void hide(boolean hidden) {
         String body = "{\"author\":\"ann\",\"hide_count\":" + hidden + "}";
-        running.call("PUT", running.uri("/v1/posts/p/settings"), body, "Content-Type", "application/json");
+        assertThat(running.call("PUT", running.uri("/v1/posts/p/settings"), body, "Content-Type", "application/json")
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     @Test

@@ -1,8 +1,19 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.CellMap;
+import dev.likewise.node.ThroughGateway;
+import dev.likewise.node.api.NodeView.Freshness;
+import dev.likewise.node.api.OwnCell;
+import dev.likewise.node.api.Reads;
+import dev.likewise.node.api.Taps;
+import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.gateway.Gateway;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.redis.RedisServer;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,13 +21,20 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 
-/** Both servers over a fake node, on free ports. Closing the last one fails if a buffer was left behind. */
+/**
+ * Both servers over a fake node, on free ports. Closing the last one fails if a buffer was left behind.
+ *
+ * <p>{@link ThroughGateway}, the servers are those of a real gateway. Its two cells each have a half of the fake node.
+ */
 final class RunningNode implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     /** How many are running: buffers are told apart by nothing, so leaks are looked for when the last one is closed. */
@@ -31,13 +49,15 @@ final class RunningNode implements AutoCloseable {
     final FakeErasures erasures = new FakeErasures();
     final FakeCell cell = new FakeCell(node);
     /** What was counted. */
-    final HttpCounters counters = new HttpCounters();
+    final HttpCounters counters;
 
-    final FakeMetrics metrics = new FakeMetrics(counters);
+    final FakeMetrics metrics = new FakeMetrics(new HttpCounters());
     /** Stands still, so that a slow machine gives nobody more calls. */
     final AtomicLong nanos = new AtomicLong();
 
     final NodeHttp http;
+    private final List<NodeHttp> cells = new ArrayList<>();
+    private final Optional<Gateway> gateway;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -60,17 +80,67 @@ final class RunningNode implements AutoCloseable {
 
     private RunningNode(HttpSettings settings, boolean withFaults, Optional<Neighbours> neighbours) {
         try {
-            http = NodeHttp.start(settings, backend(withFaults), neighbours, nanos::get);
+            if (ThroughGateway.isOn()) {
+                gateway = Optional.of(startGateway(settings));
+                http = gateway.get().http();
+                counters = gateway.get().counters();
+            } else {
+                gateway = Optional.empty();
+                http = NodeHttp.start(
+                        settings, backend(node, node, cell, metrics.observed(), withFaults), neighbours, nanos::get);
+                counters = metrics.observed().counters();
+            }
             OPEN.incrementAndGet();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    private HttpBackend backend(boolean withFaults) {
+    /** The tests change the fake node behind the gateway's back, so the gateway keeps no counts. */
+    private Gateway startGateway(HttpSettings settings) throws IOException {
+        CellMap map = CellMap.even(Map.of("a", List.of(), "b", List.of()));
+        List<String> urls = new ArrayList<>();
+        for (CellMap.Cell one : map.cells()) {
+            FakeHalf half = new FakeHalf(node, one.range());
+            FakeCell own = new FakeCell(one.name(), half);
+            own.learn(map);
+            NodeHttp servers = NodeHttp.start(
+                    TestSettings.behindGateway(settings),
+                    backend(half, half, own, Observed.nothing(), false),
+                    nanos::get);
+            cells.add(servers);
+            urls.add(one.name() + "=http://127.0.0.1:" + servers.adminAddress().getPort());
+        }
+        GatewayConfig config = GatewayConfig.of(FakeNode.SELF.region())
+                .with("name", FakeNode.SELF.node())
+                .with("cell-url", urls.toArray(String[]::new))
+                .with("region-url", "us=http://127.0.0.1:8080", "eu=http://127.0.0.1:8081")
+                .with("link-timeout", "60s")
+                .with("count-cache", "0ms");
+        Gateway started = Gateway.start(config, settings, nanos::get);
+        ThroughGateway.awaitReady(started);
+        awaitHeard(started);
+        return started;
+    }
+
+    /** Changes how fresh the node is. A gateway hears of that with the next status. */
+    void setFreshness(Freshness freshness) {
+        node.freshness = freshness;
+        gateway.ifPresent(this::awaitHeard);
+    }
+
+    private void awaitHeard(Gateway by) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(2))
+                .until(() -> by.view().freshness().equals(node.freshness));
+    }
+
+    private HttpBackend backend(Taps taps, Reads reads, OwnCell own, Observed observed, boolean withFaults) {
         return new HttpBackend(
-                node,
-                node,
+                taps,
+                reads,
                 node,
                 node,
                 node.events,
@@ -79,12 +149,21 @@ final class RunningNode implements AutoCloseable {
                 retirements,
                 backups,
                 erasures,
-                cell,
+                own,
                 divisions,
                 withFaults ? Optional.of(faults) : Optional.empty(),
                 new TreeMap<>(Map.of("cluster", "test", "shards", "4")),
-                metrics.observed(),
+                observed,
                 Clock.systemUTC());
+    }
+
+    /** Opens a port for the Redis protocol. The caller closes it. */
+    RedisServer startRedis() throws IOException {
+        return new RedisServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                gateway.map(one -> one.backend().taps()).orElse(node),
+                gateway.map(one -> one.backend().reads()).orElse(node),
+                http);
     }
 
     /** A connection to the public port. */
@@ -155,7 +234,8 @@ final class RunningNode implements AutoCloseable {
 
     @Override
     public void close() {
-        http.close();
+        gateway.ifPresentOrElse(Gateway::end, http::close);
+        cells.forEach(NodeHttp::close);
         if (OPEN.decrementAndGet() == 0) {
             LeakPresenceDetector.check();
         }

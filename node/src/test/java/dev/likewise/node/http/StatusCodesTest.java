@@ -1,8 +1,10 @@
 package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps;
 import dev.likewise.replication.store.StoreException;
 import java.net.InetSocketAddress;
@@ -342,6 +344,7 @@ class StatusCodesTest {
         line.given().accept(running);
 
         boolean admin = line.name().contains("admin");
+        assumeFalse(admin && ThroughGateway.isOn(), "a gateway has its own admin port");
         RawClient.Answer answer = version.ask(admin ? running.http.adminAddress() : running.http.httpAddress(), line);
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(line.status());

@@ -92,6 +92,17 @@ final class TestSettings {
                 false);
     }
 
+    /** For a cell behind a gateway with these settings. */
+    static HttpSettings behindGateway(HttpSettings gateway) {
+        AuthSettings auth = gateway.auth();
+        return with(
+                new AuthSettings(auth.jwt(), auth.likersVisibility(), Optional.empty(), auth.visitors()),
+                RateSettings.OFF,
+                QUICK,
+                Timeouts.DEFAULT,
+                gateway.comments());
+    }
+
     /** As usual, but for how many may follow the events. */
     static HttpSettings withFollowersMax(int followersMax) {
         HttpSettings usual = usual();

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NodeConfig;
@@ -203,7 +204,9 @@ class VisitorRoutesTest {
             assertThat(node.get("/v1/posts/p/likers?user=u").body())
                     .contains("~~last")
                     .doesNotContain("visitor");
-            assertThat(node.node.memberScans.get() - before).isEqualTo(2);
+            assertThat(node.node.memberScans.get() - before)
+                    .as("two for each cell")
+                    .isEqualTo(ThroughGateway.isOn() ? 4 : 2);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import java.nio.file.Path;
@@ -38,19 +39,21 @@ class JedisTest {
     Path dir;
 
     private static Node start(TestCluster cluster, String region, String name) {
-        return cluster.start(cluster.config(region, name)
-                .with("found", "true")
-                .with("redis", "127.0.0.1:0")
-                .with("spread", "4")
-                .with("live-tick", "100ms")
-                .with("link-timeout", "60s")
-                .with("acks-timeout", "30s")
-                .with("stop-ship-timeout", "100ms"));
+        return ThroughGateway.start(
+                cluster,
+                cluster.config(region, name)
+                        .with("found", "true")
+                        .with("redis", "127.0.0.1:0")
+                        .with("spread", "4")
+                        .with("live-tick", "100ms")
+                        .with("link-timeout", "60s")
+                        .with("acks-timeout", "30s")
+                        .with("stop-ship-timeout", "100ms"));
     }
 
     private static Jedis connect(Node node, RedisProtocol protocol) {
         return new Jedis(
-                new HostAndPort("127.0.0.1", node.redisAddress().orElseThrow().getPort()),
+                new HostAndPort("127.0.0.1", ThroughGateway.redis(node).getPort()),
                 DefaultJedisClientConfig.builder()
                         .protocol(protocol)
                         .clientName("test")
@@ -66,7 +69,7 @@ class JedisTest {
                 Jedis jedis = connect(start(cluster, "us", "us-1"), protocol)) {
             String[] users = IntStream.range(0, 35).mapToObj(i -> "Jörg " + i).toArray(String[]::new);
             assertThat(jedis.sadd("café", users)).isEqualTo(35);
-            assertThat(TestCluster.count(cluster.get("us"), "café")).isEqualTo(35);
+            assertThat(ThroughGateway.count(cluster.get("us"), "café")).isEqualTo(35);
             assertThat(jedis.mget("café", "none")).containsExactly("35", "0");
             assertThat(jedis.srandmember("none")).isNull();
             assertThat(jedis.srandmember("café", 30))

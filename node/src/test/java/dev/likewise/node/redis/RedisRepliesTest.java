@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.ThroughGateway;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,8 +39,9 @@ class RedisRepliesTest {
     @Test
     void aNodeGivesTheReplies() throws IOException {
         try (TestCluster cluster = new TestCluster(dir)) {
-            Node node = cluster.start(cluster.config("us").with("found", "true").with("redis", "127.0.0.1:0"));
-            play(node.redisAddress().orElseThrow());
+            Node node = ThroughGateway.start(
+                    cluster, cluster.config("us").with("found", "true").with("redis", "127.0.0.1:0"));
+            play(ThroughGateway.redis(node));
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.io.IOException;
@@ -61,7 +62,7 @@ record Audience(Node node, String token) {
     }
 
     HttpResponse<String> call(String method, String path, String body) {
-        int port = (path.equals("/metrics") ? node.adminAddress() : node.httpAddress()).getPort();
+        int port = (path.equals("/metrics") ? node.adminAddress() : ThroughGateway.http(node)).getPort();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(PATIENCE)
                 .header("Content-Type", path.equals("/v1/views") ? "application/x-ndjson" : "application/json")

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
@@ -43,7 +44,7 @@ class AudienceApiTest {
         for (int i = 0; i < settings.length; i += 2) {
             config = config.with(settings[i], settings[i + 1]);
         }
-        node = cluster.start(config);
+        node = ThroughGateway.start(cluster, config);
     }
 
     @AfterEach
@@ -86,9 +87,9 @@ class AudienceApiTest {
     void hiddenCountsHideViewersAndTrends() throws Exception {
         start("trending-visibility", "everyone");
         for (String post : List.of("secret", "open", "~comment:1")) {
-            TestCluster.await(List.of(TestCluster.tap(node, post, "u1", true)));
+            TestCluster.await(List.of(TestCluster.tap(ThroughGateway.cellOf(node, "u1"), post, "u1", true)));
         }
-        TestCluster.await(List.of(TestCluster.tap(node, "secret", "u2", true)));
+        TestCluster.await(List.of(TestCluster.tap(ThroughGateway.cellOf(node, "u2"), "secret", "u2", true)));
         as("app", "views:write").view("secret", 0, 3);
         eventually(() -> assertThat(trending(Audience.of(node), 9).findValuesAsText("post"))
                 .containsExactly("secret", "open"));

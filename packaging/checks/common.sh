@@ -61,3 +61,16 @@ localhost_certificate() {
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost \
         -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout "$1.key" -out "$1.pem" 2>/dev/null
 }
+
+# like_in_both_cells URL SECRET-FILE: eight users like the post p. Each half of the users' range has some of them.
+like_in_both_cells() {
+    local user signed
+    for user in u{1..8}; do
+        signed=$(printf '{"alg":"HS256"}' | base64url)
+        signed+=.$(printf '{"sub":"%s","exp":%d}' "$user" $(($(date +%s) + 3600)) | base64url)
+        signed+=.$(printf %s "$signed" | openssl dgst -sha256 -binary -hmac "$(cat "$2")" | base64url)
+        soon curl -fsS -m 10 -X PUT -H "Authorization: Bearer $signed" "$1/v1/me/likes/p"
+    done
+}
+
+base64url() { openssl base64 -A | tr '+/' '-_' | tr -d =; }

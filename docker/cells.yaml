@@ -1,0 +1,121 @@
+# Two cells, a and b, in two regions. Each region has a gateway in front of both cells. docker/README.md says how to begin.
+version: "3.8"
+
+x-container: &container
+  image: ${LIKEWISE_IMAGE:-likewise}
+  read_only: true
+  # For Java's temporary files.
+  tmpfs: ["/tmp:size=64m"]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  mem_limit: ${LIKEWISE_MEMORY:-768m}
+  stop_grace_period: 30s
+  restart: unless-stopped
+
+# Only gateways reach the nodes.
+x-node: &node
+  <<: *container
+  command:
+    - node
+    - --auth=jwt
+    - --jwt-secret-file=/run/secrets/jwt
+    - --admin-token-file=/run/secrets/admin
+    - --gossip-tls-cert-file=/run/secrets/certificate
+    - --gossip-tls-key-file=/run/secrets/key
+    - --gossip-tls-ca-file=/run/secrets/authority
+
+x-environment: &environment
+  LIKEWISE_CLUSTER: prod
+  LIKEWISE_FOUND: "true"
+  LIKEWISE_LOG_FORMAT: json
+
+# A gateway has no volume. It prefers the nodes of its own region, and turns to the others when those fail.
+x-gateway: &gateway
+  <<: *container
+  command:
+    - gateway
+    - --auth=jwt
+    - --jwt-secret-file=/run/secrets/jwt
+    - --admin-token-file=/run/secrets/admin
+    - --cell-token-file=/run/secrets/admin
+    - --cell-url=a=http://a-us:7080
+    - --cell-url=a=http://a-eu:7080
+    - --cell-url=b=http://b-us:7080
+    - --cell-url=b=http://b-eu:7080
+  secrets: [jwt, admin]
+
+# Each cell is a cluster of its own. So a node has only the nodes of its own cell as peers.
+services:
+  us:
+    <<: *gateway
+    environment: {LIKEWISE_REGION: us, LIKEWISE_LOG_FORMAT: json}
+    ports: ["127.0.0.1:${US_PORT:-8080}:8080", "127.0.0.1:${US_ADMIN_PORT:-7080}:7080"]
+
+  eu:
+    <<: *gateway
+    environment: {LIKEWISE_REGION: eu, LIKEWISE_LOG_FORMAT: json}
+    ports: ["127.0.0.1:${EU_PORT:-8081}:8080", "127.0.0.1:${EU_ADMIN_PORT:-7081}:7080"]
+
+  a-us:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_CELL: a
+      LIKEWISE_REGION: us
+      LIKEWISE_NAME: a-us
+      LIKEWISE_ADVERTISE_GOSSIP: a-us:9080
+      LIKEWISE_PEER: a-eu:9080
+    volumes: ["a-us:/data"]
+    secrets: [jwt, admin, authority, {source: us-certificate, target: certificate}, {source: us-key, target: key}]
+
+  a-eu:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_CELL: a
+      LIKEWISE_REGION: eu
+      LIKEWISE_NAME: a-eu
+      LIKEWISE_ADVERTISE_GOSSIP: a-eu:9080
+      LIKEWISE_PEER: a-us:9080
+    volumes: ["a-eu:/data"]
+    secrets: [jwt, admin, authority, {source: eu-certificate, target: certificate}, {source: eu-key, target: key}]
+
+  b-us:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_CELL: b
+      LIKEWISE_REGION: us
+      LIKEWISE_NAME: b-us
+      LIKEWISE_ADVERTISE_GOSSIP: b-us:9080
+      LIKEWISE_PEER: b-eu:9080
+    volumes: ["b-us:/data"]
+    secrets: [jwt, admin, authority, {source: us-certificate, target: certificate}, {source: us-key, target: key}]
+
+  b-eu:
+    <<: *node
+    environment:
+      <<: *environment
+      LIKEWISE_CELL: b
+      LIKEWISE_REGION: eu
+      LIKEWISE_NAME: b-eu
+      LIKEWISE_ADVERTISE_GOSSIP: b-eu:9080
+      LIKEWISE_PEER: b-us:9080
+    volumes: ["b-eu:/data"]
+    secrets: [jwt, admin, authority, {source: eu-certificate, target: certificate}, {source: eu-key, target: key}]
+
+volumes:
+  a-us:
+  a-eu:
+  b-us:
+  b-eu:
+
+# secrets.sh reads the same variable.
+secrets:
+  jwt: {file: "${SECRETS:-secrets}/jwt.secret"}
+  admin: {file: "${SECRETS:-secrets}/admin.token"}
+  authority: {file: "${SECRETS:-secrets}/authority.pem"}
+  us-certificate: {file: "${SECRETS:-secrets}/us.pem"}
+  us-key: {file: "${SECRETS:-secrets}/us.key"}
+  eu-certificate: {file: "${SECRETS:-secrets}/eu.pem"}
+  eu-key: {file: "${SECRETS:-secrets}/eu.key"}

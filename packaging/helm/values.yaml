@@ -1,8 +1,22 @@
-# One release is one region. docs/install.md has the steps.
+# One release is one region. With cells, it is one region of one cell, or the gateways of one region.
+# docs/install.md has the steps.
 
 # Both are fixed with the volumes. The certificate in secrets.link names spiffe://CLUSTER/REGION.
 cluster: prod
 region: ""
+
+# The cell of these nodes (docs/cells.md). Leave it empty without cells.
+cell: ""
+
+gateway:
+  # With cells here, this release has gateways and no nodes. Name the admin ports of each cell's nodes, as
+  # cells/gateway.yaml does. Gateways ignore replicas, found, peers, gossip, data, backups and secrets.link.
+  cells: {}
+  # Kubernetes keeps the number of gateways between these two. It needs its metrics server for that.
+  minReplicas: 2
+  maxReplicas: 10
+  # Of resources.requests.cpu. The viewers of a gateway that stops need room at the others.
+  cpuPercent: 60
 
 # With three nodes, each tap still reaches two disks while one pod is replaced. Retire the replica of a pod that you
 # remove for good.

@@ -1,4 +1,4 @@
-{{/* Selects the nodes of this release. */}}
+{{/* Selects the nodes or the gateways of this release. */}}
 {{- define "likewise.selector" -}}
 app.kubernetes.io/name: likewise
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -15,7 +15,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* What the pods of the nodes and the pod of the test have in common. */}}
+{{/* What the pods of nodes, of gateways and of the test have in common. */}}
 {{- define "likewise.pod" -}}
 # Otherwise the pod gets variables named after the services, and they look like settings.
 enableServiceLinks: false
@@ -47,7 +47,7 @@ securityContext:
 {{- end }}
 
 {{/* The settings of a node, as a list of arguments. */}}
-{{- define "likewise.settings" -}}
+{{- define "likewise.nodeSettings" -}}
 {{- $peers := .Values.peers }}
 {{- if gt (int .Values.replicas) 1 }}
   {{- /* At most three siblings, so that a fourth pod does not restart the others. */}}
@@ -57,22 +57,44 @@ securityContext:
 {{- end }}
 {{- $own := dict
   "cluster" .Values.cluster
-  "region" (required "region is missing: name this release's region, like --set region=eu" .Values.region)
   "name" "$(POD)"
   "found" .Values.found
   "peer" $peers
   "data" "/data"
-  "http" "0.0.0.0:8080"
-  "admin" "0.0.0.0:7080"
   "gossip" "0.0.0.0:9080"
   "advertise-gossip" (printf "$(POD).%s:9080" (.Values.gossip.domain | default (include "likewise.podDomain" .)))
-  "admin-token-file" "/run/likewise/access/admin.token"
   "gossip-tls-cert-file" "/run/likewise/link/tls.crt"
   "gossip-tls-key-file" "/run/likewise/link/tls.key"
   "gossip-tls-ca-file" "/run/likewise/link/ca.crt" }}
 {{- if .Values.backups.enabled }}
   {{- $_ := set $own "backup-dir" "/backups" }}
 {{- end }}
+{{- with .Values.cell }}
+  {{- $_ := set $own "cell" . }}
+{{- end }}
+{{- include "likewise.settings" (dict "Values" .Values "own" $own) }}
+{{- end }}
+
+{{/* The settings of a gateway, as a list of arguments. */}}
+{{- define "likewise.gatewaySettings" -}}
+{{- $urls := list }}
+{{- range $cell, $nodes := .Values.gateway.cells }}
+  {{- range $nodes }}
+    {{- $urls = append $urls (printf "%s=%s" $cell .) }}
+  {{- end }}
+{{- end }}
+{{- /* The name of a Deployment's pod can be too long for this setting. */}}
+{{- $own := dict "name" .Release.Name "cell-url" $urls "cell-token-file" "/run/likewise/access/admin.token" }}
+{{- include "likewise.settings" (dict "Values" .Values "own" $own) }}
+{{- end }}
+
+{{/* Adds to .own the settings that nodes and gateways share, and makes a list of arguments. */}}
+{{- define "likewise.settings" -}}
+{{- $own := .own }}
+{{- $_ := set $own "region" (required "region is missing: name this release's region, like --set region=eu" .Values.region) }}
+{{- $_ := set $own "http" "0.0.0.0:8080" }}
+{{- $_ := set $own "admin" "0.0.0.0:7080" }}
+{{- $_ := set $own "admin-token-file" "/run/likewise/access/admin.token" }}
 {{- if .Values.secrets.tls }}
   {{- $_ := set $own "tls-cert-file" "/run/likewise/tls/tls.crt" }}
   {{- $_ := set $own "tls-key-file" "/run/likewise/tls/tls.key" }}

@@ -13,6 +13,7 @@ spec:
   selector: {{- include "likewise.selector" . | nindent 4 }}
   ports:
     - {name: http, port: {{ .Values.service.port }}, targetPort: http}
+{{- if not .Values.gateway.cells }}
 ---
 # Gives each pod a name inside Kubernetes. Siblings, operators and consumers of events need it.
 apiVersion: v1
@@ -46,5 +47,6 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ . }}
   ports:
     - {name: gossip, port: 9080, targetPort: gossip}
+{{- end }}
 {{- end }}
 {{- end }}

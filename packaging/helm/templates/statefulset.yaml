@@ -1,6 +1,7 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,29}$" .Release.Name) }}
   {{- fail "the release names its nodes (expected: a letter, then at most 29 of the characters a-z, 0-9 and '-')" }}
 {{- end }}
+{{- if not .Values.gateway.cells }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,7 +45,7 @@ spec:
           {{- include "likewise.container" . | nindent 10 }}
           args:
             - node
-            {{- include "likewise.settings" . | trim | nindent 12 }}
+            {{- include "likewise.nodeSettings" . | trim | nindent 12 }}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           ports:
@@ -116,3 +117,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "likewise.selector" . | nindent 6 }}
+{{- end }}

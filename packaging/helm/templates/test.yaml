@@ -1,3 +1,4 @@
+{{- if not .Values.gateway.cells }}
 # A pod has one readiness probe, and that one is for reads. This is the probe for writes: `helm test` runs it.
 apiVersion: v1
 kind: Pod
@@ -28,3 +29,4 @@ spec:
       resources:
         requests: {cpu: 10m, memory: 32Mi}
         limits: {memory: 32Mi}
+{{- end }}

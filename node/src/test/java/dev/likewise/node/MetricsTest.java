@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetricsTest {
     /** Names and labels, to the letter. */
     private static final Map<String, Set<String>> CONTRACT = Map.ofEntries(
-            Map.entry("likewise_build_info", Set.of("version", "cluster", "region", "node")),
+            Map.entry("likewise_build_info", Set.of("version", "cell", "cluster", "region", "node")),
             Map.entry("likewise_taps_total", Set.of("via", "action", "outcome")),
             Map.entry("likewise_http_request_duration_seconds", Set.of("route", "method", "status")),
             Map.entry("likewise_commit_duration_seconds", Set.of()),

@@ -5,7 +5,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -31,14 +31,14 @@ public final class GatewayMetrics extends ProcessMetrics {
             int unusableFiles) {}
 
     /** Registers all metrics. Their values are read at each scrape. */
-    public GatewayMetrics(HttpCounters counters, Supplier<Figures> figures) {
+    public GatewayMetrics(HttpCounters counters, Clock clock, Supplier<Figures> figures) {
         super(counters);
         TrafficMetrics traffic = new TrafficMetrics(counters);
         MultiCollector collector = () -> {
             Figures now = figures.get();
             MetricWriter out = new MetricWriter();
             traffic.write(out, now.countHits(), now.countMisses());
-            UpkeepMetrics.keys(out, Instant.now(), now.certificates(), now.unusableFiles());
+            UpkeepMetrics.keys(out, clock.instant(), now.certificates(), now.unusableFiles());
             cells(out, now.status());
             out.counter("likewise_gateway_calls_total", "Calls to cells: first attempts, and repeats at another node.")
                     .is(now.calls(), "attempt", "first")

@@ -6,6 +6,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.CellStatus;
+import dev.likewise.node.api.Erasure;
 import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
 import java.net.URI;
@@ -122,10 +123,13 @@ public record CellNodes(List<Part> parts) {
                         DumpLine.encode(Arrays.stream(own).mapToObj(lines::get).toList());
                 List<Outcome> told = part.node().importLines(body, dryRun, dumpedMicros);
                 for (int i = 0; i < own.length; i++) {
-                    // A line of an erasure is there only if each cell has it.
-                    if (outcomes[own[i]] == null
-                            || outcomes[own[i]] == Outcome.THERE
-                            || told.get(i) == Outcome.MISSING) {
+                    // Each cell dates its receipt itself, and an export has the line of each. So in a check, one cell
+                    // that has a receipt is enough. Any other line of an erasure is there only if each cell has it.
+                    Outcome wins = dryRun && keys.get(own[i]).subject().equals(Erasure.RECEIPTS)
+                            ? Outcome.THERE
+                            : Outcome.MISSING;
+                    Outcome before = outcomes[own[i]];
+                    if (before == null || told.get(i) == wins || (before == Outcome.THERE && wins == Outcome.MISSING)) {
                         outcomes[own[i]] = told.get(i);
                     }
                 }

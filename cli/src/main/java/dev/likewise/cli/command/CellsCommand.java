@@ -1,5 +1,6 @@
 package dev.likewise.cli.command;
 
+import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
@@ -36,10 +37,13 @@ public final class CellsCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        Optional<CellStatus> status = adminClient("cells asks one node").cells().map(answer -> answer.value());
+        AdminClient node = adminClient("cells asks one node");
+        Optional<CellStatus> status = node.cells().map(answer -> answer.value());
         if (status.isPresent()) {
             print(status.get(), output);
         } else {
+            // A gateway does not have the route either. It must not pass for a cluster without a map.
+            node.status();
             output.result(
                     Map.of("version", 0),
                     "this cluster has all users, and no map of cells; its first gateway makes one");

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,17 @@ class CellsCommandTest {
                         .out())
                 .contains("eu/eu-1 in cell a: 0 of 1", "eu/eu-1 in cell b: 0 of 1")
                 .doesNotContain("not asked");
+
+        // Each cell has dated its receipt itself.
+        Path export = dir.resolve("export.csv");
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> succeeds("export", "--admin", admin(a)).lines().stream()
+                                .filter(line -> line.contains(receipt))
+                                .count()
+                        == 2);
+        succeeds("export", export.toString(), "--admin", admin(a));
+        succeeds("import", export.toString(), "--check", "--admin", admin(a));
     }
 
     @Test

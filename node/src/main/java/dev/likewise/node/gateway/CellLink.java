@@ -135,6 +135,11 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
         return whyEnded;
     }
 
+    /** The {@link System#nanoTime} of the node's last message. */
+    long heardNanos() {
+        return heardNanos;
+    }
+
     boolean isQuiet(long nowNanos) {
         return nowNanos - heardNanos > QUIET_NANOS;
     }
@@ -283,10 +288,13 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof WebSocketClientHandshakeException refused && refused.response() != null) {
             int status = refused.response().status().code();
-            end("the answer is " + status + " (expected: "
-                    + (status == 401
-                            ? "the token of this admin port in cell-token-file)"
-                            : "the admin port of a node that knows gateways)"));
+            end(
+                    status == 503
+                            ? "the node starts"
+                            : "the answer is " + status + " (expected: "
+                                    + (status == 401
+                                            ? "the token of this admin port in cell-token-file)"
+                                            : "the admin port of a node that knows gateways)"));
         } else {
             end(cause.getMessage() == null ? cause.toString() : cause.getMessage());
         }

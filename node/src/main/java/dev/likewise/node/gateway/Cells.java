@@ -80,6 +80,9 @@ final class Cells implements CellLink.Listener, AutoCloseable {
 
     final LongAdder repeats = new LongAdder();
 
+    /** By cell: when one of its nodes last said that it serves. */
+    private final Map<String, Long> servedNanos = new ConcurrentHashMap<>();
+
     private volatile CellMap map = CellMap.EMPTY;
     private volatile BiConsumer<CellLink, Push> pushes = (link, push) -> {};
     private volatile Optional<String> foundingTrouble = Optional.empty();
@@ -118,6 +121,9 @@ final class Cells implements CellLink.Listener, AutoCloseable {
     public void heard(CellLink link) {
         CellLink.Heard heard = link.heard();
         String cell = heard.status().getCell();
+        if (serves(link, false)) {
+            servedNanos.put(cell, link.heardNanos());
+        }
         // A URL may lead to another installation by mistake. Its map must not spread.
         if (heard.status().hasMap()
                 && (configured.containsKey(cell) || map.entry(cell).isPresent() || map.equals(CellMap.EMPTY))) {
@@ -255,6 +261,11 @@ final class Cells implements CellLink.Listener, AutoCloseable {
         return link.isUp()
                 && link.heard().status().getNotReadable().isEmpty()
                 && (!writes || link.heard().status().getNotReady().isEmpty());
+    }
+
+    /** The {@link System#nanoTime} at which a node of a cell last said that it serves. */
+    long servedNanos(Cell cell) {
+        return servedNanos.getOrDefault(cell.name(), System.nanoTime());
     }
 
     /** The node that gets the reads of a cell that have no user; {@code null} if no node serves. */

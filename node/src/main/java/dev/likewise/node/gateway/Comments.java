@@ -48,6 +48,11 @@ final class Comments implements Route, LikesApi.Previews {
     @Override
     public void handle(Request request, Responder responder) {
         String user = request.caller().user();
+        // The node may identify users in another way, and would ask for the wrong thing.
+        boolean needsUser = !request.isSafe() || !request.hasPath("post");
+        if (needsUser && services.credentials().areMissing(request)) {
+            throw services.credentials().missing();
+        }
         services.reader().run(responder, reader -> {
             ForwardedRead.Builder call = request.toCell(rates.clientOf(request));
             Cells.passOn(askFirstCell(user, call.setHidesCounts(reader.hidesAllCounts(user))), responder);

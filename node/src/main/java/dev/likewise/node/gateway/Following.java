@@ -155,7 +155,9 @@ final class Following {
                         .setTo(source.range.to())
                         .setFollow(call.setEveryMillis(everyMillis)))
                 .exceptionally(failure -> {
-                    source.ended = true;
+                    if (source.link.isUp()) {
+                        source.ended = true;
+                    }
                     return null;
                 });
     }
@@ -171,7 +173,7 @@ final class Following {
             Subject subject = CellFrames.subject(part.getSubject());
             Watched topic = subject.relation() == Relation.HIDES_COUNTS ? Watched.USER : Watched.POST;
             Wanted one = wanted.get(new Interest(topic, subject.id()));
-            parts.keep(range, link, part, () -> one != null && one.by > 0 && source.pushes());
+            parts.keep(range, link, part, () -> one != null && one.by > 0 && !source.ended);
         }
         for (int i = 0; i < push.getKeysCount(); i++) {
             watch.changed(CellFrames.key(push.getKeys(i)), push.getPresent(i));

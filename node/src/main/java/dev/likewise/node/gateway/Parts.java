@@ -7,6 +7,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.http.server.ProblemType;
@@ -39,7 +40,7 @@ final class Parts {
      *
      * @param flag the subject's register, if the subject is a flag
      * @param number see {@code SubjectPart}; numbers of different links cannot be compared
-     * @param isPushed whether each change is still pushed
+     * @param isPushed whether each change is pushed for as long as the link is up
      */
     record Part(PnVector columns, Register flag, CellLink link, long number, long atNanos, BooleanSupplier isPushed) {}
 
@@ -86,7 +87,7 @@ final class Parts {
         return keeps()
                         && part != null
                         && (System.nanoTime() - part.atNanos() < freshNanos
-                                || part.isPushed().getAsBoolean())
+                                || (part.link().isUp() && part.isPushed().getAsBoolean()))
                 ? part
                 : null;
     }
@@ -151,11 +152,18 @@ final class Parts {
                 });
     }
 
-    /** An answer with an old part says so: while no node of a cell serves, {@code as_of} promises nothing. */
+    /**
+     * An answer with an old part says so: while no node of a cell serves, {@code as_of} promises nothing. An old flag
+     * could show a count that is hidden by now. So a flag stands in only if it was fresh when its cell went away.
+     */
     private Part lastKnown(Cell cell, Key key, Throwable failure) {
-        return Cells.is(failure, ProblemType.NOT_READABLE) && cells.nearest(cell) == null
-                ? kept.getIfPresent(key)
-                : null;
+        boolean isAway = Cells.is(failure, ProblemType.NOT_READABLE) && cells.nearest(cell) == null;
+        Part part = isAway ? kept.getIfPresent(key) : null;
+        if (part == null || !Relation.isFlag(key.subject().relation())) {
+            return part;
+        }
+        long knownNanos = part.isPushed().getAsBoolean() ? part.link().heardNanos() : part.atNanos();
+        return cells.servedNanos(cell) - knownNanos < freshNanos ? part : null;
     }
 
     /** Keeps the parts of a reply. Returns the newest known part in place of each. */

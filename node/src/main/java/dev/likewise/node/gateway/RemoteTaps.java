@@ -20,6 +20,7 @@ import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.proto.ForwardAnswer;
+import dev.likewise.replication.proto.ForwardedTap;
 import dev.likewise.replication.proto.WriteCall;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -66,7 +67,65 @@ final class RemoteTaps implements Taps, Siblings {
     private final AtomicInteger writes = new AtomicInteger();
 
     /** The end of the last write of each register that is under way. */
-    private final Map<RegisterKey, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
+    private final Map<RegisterKey, CompletableFuture<Turn>> underWay = new ConcurrentHashMap<>();
+
+    /**
+     * What a write must know of the earlier writes of its register, if it has waited for them.
+     *
+     * <p>A node dates a tap back to its arrival, and the tap loses to a later one of another node. After a failover the
+     * earlier writes are such taps, because the lost node has stamped them while this one waited. So the wait of a write
+     * begins only with its turn, and its stamp must be above theirs. A tap that says that it is older than they are keeps
+     * its time, and loses.
+     *
+     * @param tappedNanos when the user made the newest of these taps
+     * @param ageMicros the age with which that tap was sent
+     * @param stamp the newest time that a node has answered with, packed
+     */
+    private record Turn(long tappedNanos, long ageMicros, long stamp) {
+        /** Clients state an age in whole milliseconds. */
+        private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1) / 2;
+
+        static Turn of(Call.Builder call) {
+            ForwardedTap.Builder tap = tapIn(call);
+            long ago = TimeUnit.MICROSECONDS.toNanos(tap.getAgeMicros() + tap.getWaitedMicros());
+            return new Turn(System.nanoTime() - ago, tap.getAgeMicros(), 0);
+        }
+
+        private static ForwardedTap.Builder tapIn(Call.Builder call) {
+            return call.hasTap()
+                    ? call.getTapBuilder().getTapBuilder()
+                    : call.getWriteBuilder().getTapBuilder();
+        }
+
+        boolean follows(Turn earlier) {
+            return ageMicros == 0 || tappedNanos - earlier.tappedNanos > -TOLERANCE_NANOS;
+        }
+
+        Turn after(Turn earlier) {
+            return new Turn(tappedNanos, Math.min(ageMicros, earlier.ageMicros), earlier.stamp);
+        }
+
+        /** @param sinceNanos when the turn has come */
+        Call.Builder date(Call.Builder call, long sinceNanos) {
+            tapIn(call)
+                    .setAgeMicros(ageMicros)
+                    .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - sinceNanos));
+            return call.setAfter(stamp);
+        }
+
+        /** @param reply {@code null} if the write has failed */
+        Turn answered(CallReply reply) {
+            long time = reply == null
+                    ? 0
+                    : reply.hasAnswer()
+                            ? reply.getAnswer().getTap().getOutcome().getVersionTime()
+                            : CellFrames.register(reply.getRegisters(0))
+                                    .stamp()
+                                    .time()
+                                    .packed();
+            return new Turn(tappedNanos, ageMicros, Math.max(stamp, time));
+        }
+    }
 
     RemoteTaps(Cells cells, Parts parts, RemoteReads reads, NodeView view, PauseWatch pauses) {
         this.cells = cells;
@@ -84,8 +143,26 @@ final class RemoteTaps implements Taps, Siblings {
      */
     private CompletableFuture<CallReply> write(RegisterKey key, Supplier<Call.Builder> call, long roomNanos) {
         long until = System.nanoTime() + roomNanos;
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        CompletableFuture<Void> before = underWay.put(key, ended);
+        Turn own = Turn.of(call.get());
+        CompletableFuture<Turn> ended = new CompletableFuture<>();
+        CompletableFuture<Turn> before = underWay.put(key, ended);
+        if (before == null) {
+            return send(key, call, until, own, ended);
+        }
+        // Not on the same thread: a long queue of failures must not end by recursion.
+        return before.thenComposeAsync(earlier -> {
+            if (!own.follows(earlier)) {
+                return send(key, call, until, earlier, ended);
+            }
+            Turn turn = own.after(earlier);
+            long since = System.nanoTime();
+            return send(key, () -> turn.date(call.get(), since), until, turn, ended);
+        });
+    }
+
+    /** @param ended gets the turn for the next write, when this one has ended */
+    private CompletableFuture<CallReply> send(
+            RegisterKey key, Supplier<Call.Builder> call, long untilNanos, Turn turn, CompletableFuture<Turn> ended) {
         boolean ofUser = UserRange.placed(key.subject()) == UserRange.Placed.BY_SUBJECT;
         String user = ofUser ? key.subject().id() : key.member();
         Supplier<CompletableFuture<CallReply>> writing = () -> cells.byMap(map -> {
@@ -96,12 +173,10 @@ final class RemoteTaps implements Taps, Siblings {
                 return replied.reply();
             });
         });
-        // Not on the same thread: a long queue of failures must not end by recursion.
-        return (before == null ? withRoom(writing, until) : before.thenComposeAsync(done -> withRoom(writing, until)))
-                .whenComplete((reply, failure) -> {
-                    underWay.remove(key, ended);
-                    ended.complete(null);
-                });
+        return withRoom(writing, untilNanos).whenComplete((reply, failure) -> {
+            underWay.remove(key, ended);
+            ended.complete(turn.answered(reply));
+        });
     }
 
     private static CompletableFuture<CallReply> withRoom(

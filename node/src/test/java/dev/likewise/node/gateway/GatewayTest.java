@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -178,6 +179,50 @@ class GatewayTest {
                 .as("half a count is not shown")
                 .isFalse();
         assertThat(count(gateway, "q", null).status()).isEqualTo(503);
+    }
+
+    /** The later taps wait in the gateway while the first node takes the earlier ones. They must still win over those. */
+    @Test
+    void theLastTapOfAPipelineWinsAcrossAFailover() throws Exception {
+        TestCluster a = cells.cell("a", "us", "eu");
+        Node us = a.get("us");
+        Gateway gateway = cells.gateway("us");
+        String like = "{\"user\":\"ann\",\"post\":\"p\",\"action\":\"like\"}\n";
+        HttpRequest batch = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/likes:batch"))
+                .header("Content-Type", "application/x-ndjson")
+                .POST(HttpRequest.BodyPublishers.ofString(like.repeat(699) + like.replace("like", "unlike")))
+                .build();
+
+        CompletableFuture<HttpResponse<String>> answer = HTTP.sendAsync(batch, HttpResponse.BodyHandlers.ofString());
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> us.view().shards().stream()
+                        .anyMatch(shard -> shard.applied().seq(us.view().self()) > 300));
+        a.stop("us");
+
+        assertThat(answer.join().body()).contains("\"accepted\":700", "\"changed\":2");
+        assertThat(count(gateway, "p", "ann").json().members()).containsEntry("liked", false);
+    }
+
+    @Test
+    void whileTheFirstCellIsAwayOnlyCountsAreShownThatWereSurelyNotHidden() throws Exception {
+        TestCluster a = cells.cell("a", "us");
+        cells.cell("b", "us");
+        Gateway gateway = cells.gateway(cells.config("us").with("count-cache", "100ms"));
+        Gateway other = cells.gateway("us");
+        Instant read = Instant.now();
+        assertThat(count(gateway, "old", null).status()).isEqualTo(200);
+        call(other.httpAddress(), "PUT", "/v1/posts/old/settings", "app", "{\"hide_count\":true}");
+        call(gateway.httpAddress(), "POST", "/v1/posts:warm", "app", "{\"posts\":[\"watched\"]}");
+        await().atMost(LIMIT).until(() -> gateway.view().freshness().asOf().isAfter(read.plusSeconds(2)));
+        assertThat(count(gateway, "watched", null).status()).isEqualTo(200);
+
+        a.stop("us");
+        await().atMost(LIMIT).until(() -> !gateway.view().warnings().isEmpty());
+
+        assertThat(count(gateway, "old", null).status()).isEqualTo(503);
+        assertThat(count(gateway, "watched", null).json().has("count")).isTrue();
     }
 
     @Test

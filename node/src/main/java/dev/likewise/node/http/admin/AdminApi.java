@@ -83,6 +83,7 @@ public final class AdminApi {
                 (request, responder) -> responder.respond(json(HttpResponseStatus.OK, status.get()))));
         routes.add(RouteSpec.get("/v1/admin/{what}", askANode));
         routes.add(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", askANode));
+        routes.add(RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", askANode));
         return routes;
     }
 

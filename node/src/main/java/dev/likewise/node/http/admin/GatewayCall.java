@@ -1,5 +1,6 @@
 package dev.likewise.node.http.admin;
 
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
@@ -15,6 +16,7 @@ import dev.likewise.replication.proto.Followed;
 import dev.likewise.replication.proto.MembersCall;
 import dev.likewise.replication.proto.RowsCall;
 import dev.likewise.replication.proto.SubjectPart;
+import dev.likewise.replication.replica.Fence;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader.PresentMember;
@@ -51,8 +53,8 @@ final class GatewayCall implements Forwarding.Relay {
     void serve(boolean late) {
         try {
             switch (call.getCallCase()) {
-                case TAP -> inTime(late).serveTap(call.getTap(), this);
-                case WRITE -> inTime(late).serveWrite(call.getWrite(), this);
+                case TAP -> inTime(late).serveTap(call.getTap(), fence(), this);
+                case WRITE -> inTime(late).serveWrite(call.getWrite(), fence(), this);
                 case REQUEST -> request(late);
                 case LOOK -> look();
                 case MEMBERS -> fromDisk(() -> members(reads(), call.getMembers()));
@@ -235,6 +237,10 @@ final class GatewayCall implements Forwarding.Relay {
 
     private void send(CallReply.Builder reply) {
         link.send(reply.setId(call.getId()).build());
+    }
+
+    private Fence fence() {
+        return Fence.above(new HybridTimestamp(call.getAfter()));
     }
 
     private UserRange range() {

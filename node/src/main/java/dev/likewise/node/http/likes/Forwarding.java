@@ -273,10 +273,10 @@ public final class Forwarding {
     }
 
     /** Takes a gateway's tap, as if a client had sent it to this node. The gateway has asked the filter. */
-    public void serveTap(Forward call, Relay gateway) {
+    public void serveTap(Forward call, Fence fence, Relay gateway) {
         String user = Query.checkedId("user", call.getUser());
         rates.countUser(user);
-        taps.takeAtHome(tap(user, call.getTap(), 0, Fence.NONE), new RelayReply(call, gateway));
+        taps.takeAtHome(tap(user, call.getTap(), 0, fence), new RelayReply(call, gateway));
     }
 
     /** Runs a route of the public port for a gateway. */
@@ -286,9 +286,9 @@ public final class Forwarding {
     }
 
     /** Gives a gateway's write to this node's writers. The reply has the writer's result. */
-    public void serveWrite(WriteCall call, Relay gateway) {
+    public void serveWrite(WriteCall call, Fence fence, Relay gateway) {
         RegisterKey key = CellFrames.key(call.getKey());
-        TapRequest tap = tap(key, call.getTap(), 0, Fence.NONE);
+        TapRequest tap = tap(key, call.getTap(), 0, fence);
         taps.submit(
                 call.hasDate()
                         ? new RelayWrite(

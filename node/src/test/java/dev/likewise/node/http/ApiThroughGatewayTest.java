@@ -75,6 +75,13 @@ class ApiThroughGatewayTest {
                 // A gateway sheds batches by its own writes, and rejects only the lines of a cell that refuses.
                 "a batch at a bad time",
                 "a batch that cannot be written",
+                // A gateway lets settings and marks wait for room, and then says "outcome-unknown".
+                "a call too many",
+                // These break the fake disk, and the cell answers from memory.
+                "a call that meets a bug: GET /v1/me/settings",
+                "a call that cannot be read: GET /v1/me/settings",
+                "a call that meets a bug: GET /v1/trending",
+                "a call that cannot be read: GET /v1/trending",
                 // A gateway has all users.
                 "changes of half the users");
 
@@ -89,6 +96,7 @@ class ApiThroughGatewayTest {
                     ? Stream.concat(ApiCases.inBothVersions(document), ApiCases.inOneVersion(document))
                     : ApiCases.byHand();
             return cases.filter(line -> !line.call().admin() && !LEFT_OUT.contains(line.name()))
+                    .filter(line -> !LEFT_OUT.contains(line.name() + ": " + line.operation()))
                     .filter(line -> !OF_A_NODE
                             .matcher(line.call().target() + line.call().headers())
                             .find())
@@ -112,6 +120,7 @@ class ApiThroughGatewayTest {
 
     @Nested
     @Slow
+    @Except("theAdminPortAsksForItsTokenAndThenForNothingElse: the admin port")
     class BearerTokenAgain extends BearerTokenTest {}
 
     @Nested
@@ -183,6 +192,7 @@ class ApiThroughGatewayTest {
     @Nested
     @Except({
         "whatChangesBetweenTheLookAndTheWatchIsTold: the gateway reads twice, and shows only the newer count",
+        "noMorePostsAreWatchedThanMayBe: the first counts of two subscriptions come in any order",
         "whoDoesNotReadIsShownTheLatestCountWhenTheyDo: without the cache, its 120,000 counts take minutes"
     })
     class LiveSocketAgain extends LiveSocketTest {}

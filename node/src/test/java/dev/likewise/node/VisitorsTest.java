@@ -351,7 +351,7 @@ class VisitorsTest {
         String token = visitor(us);
         String id = idOf(token);
         TestCluster.await(IntStream.range(0, 250)
-                .mapToObj(i -> TestCluster.tap(us, "long" + i, id, true))
+                .mapToObj(i -> TestCluster.tap(ThroughGateway.cellOf(us, id), "long" + i, id, true))
                 .toList());
 
         assertThat(adopt(us, "eve", token).body().toString()).isEqualTo("{\"adopted\":200,\"more\":true}");

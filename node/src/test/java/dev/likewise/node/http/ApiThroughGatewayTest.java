@@ -43,7 +43,7 @@ class ApiThroughGatewayTest {
             "It covers both ports. Its public cases run here, in DocumentAgain.",
             List.of("OpenApi"));
 
-    /** These classes are mostly about the server below the routes. CI leaves them out. */
+    /** These classes are slow, or mostly about the server below the routes. CI leaves them out. */
     @Retention(RetentionPolicy.RUNTIME)
     @EnabledIfSystemProperty(named = "api.all", matches = "true")
     private @interface Slow {}
@@ -183,6 +183,7 @@ class ApiThroughGatewayTest {
     class ListsAgain extends ListsTest {}
 
     @Nested
+    @Slow
     class LiveAuthAgain extends LiveAuthTest {}
 
     @Nested

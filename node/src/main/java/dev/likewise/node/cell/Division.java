@@ -55,13 +55,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class Division implements Divisions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Division.class);
-    /** The pause between two looks. The dropping works as long in one look, so it takes half of the time at most. */
+    /** The pause between two looks. */
     private static final long LOOK_MILLIS = 100;
+
+    /** How long the dropping works in one look. Users' taps share the writers and the links with it. */
+    private static final long DROP_MILLIS = 20;
     /** How often a member that drops tells the others that it still comes further. */
     private static final long TELL_MILLIS = 5_000;
 
     private static final long STOP_SECONDS = 10;
-    private static final int PAGE = 1_000;
+    /** The rows of one piece of the dropping. A tap can wait for one piece. */
+    private static final int PAGE = 200;
 
     /**
      * A division, as the map shows it.
@@ -491,7 +495,7 @@ public final class Division implements Divisions, AutoCloseable {
         /** Drops for a while, unless users' taps wait. Returns whether the pass has ended. */
         boolean work(UserRange own, Notes notes) throws InterruptedException {
             int shards = engine.views().size();
-            long until = clock.ticks() + LOOK_MILLIS;
+            long until = clock.ticks() + DROP_MILLIS;
             while (shard < shards && clock.ticks() < until && !engine.isBusy()) {
                 List<KeyedRegister> page = engine.reads().registersOf(shard, after, PAGE);
                 DatedTaps.drop(engine.pastFence(), foreign(page, own));

@@ -60,7 +60,7 @@ final class Cells implements CellLink.Listener, AutoCloseable {
     /** How long work waits for the nodes and this gateway to agree on the map. Then the client gets a 503. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long RETRY_MILLIS = 10;
+    private static final long RETRY_MILLIS = 2;
 
     /** The time between two attempts to give a map to a cell. */
     private static final long TEACH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -321,7 +321,7 @@ final class Cells implements CellLink.Listener, AutoCloseable {
             if (System.nanoTime() - untilNanos > 0) {
                 return CompletableFuture.failedFuture(unavailable(false, "the cells do not agree on the map yet"));
             }
-            long pause = map.equals(used) ? RETRY_MILLIS * Math.min(tries + 1, 10) : 0;
+            long pause = map.equals(used) ? RETRY_MILLIS * Math.min(tries + 1, 50) : 0;
             return CompletableFuture.runAsync(
                             () -> {}, CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run))
                     .thenCompose(paused -> byMap(work, untilNanos, tries + 1));

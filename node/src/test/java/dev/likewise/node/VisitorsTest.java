@@ -272,7 +272,8 @@ class VisitorsTest {
                         .body()
                         .get("version")
                         .asText())
-                .isEqualTo(version);
+                .as("the time of the version; the account may be in another cell, with other replicas")
+                .startsWith(version.substring(0, version.indexOf('@') + 1));
         assertThat(adopt(us, "ada", token).adopted()).isZero();
         assertAtRest("only", "ada");
         assertAtRest("both", "ada");

@@ -115,6 +115,7 @@ class NotifyCommandTest {
                         notify,
                         () -> receiver.calls.stream()
                                 .anyMatch(call -> call.body().contains("bob")));
+                awaitThat(notify, () -> notify.log().contains("the receiver answers 503"));
             }
             receiver.status = call -> 204;
             String metrics = "127.0.0.1:" + Broker.freePort();

@@ -53,11 +53,20 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
     private static final Map<Node, Front> FRONTS = new ConcurrentHashMap<>();
     private static final Map<TestCluster, TestCluster> SECOND_CELLS = new HashMap<>();
     private static final List<TestCells> STARTED = new ArrayList<>();
+    private static final Set<AutoCloseable> RUNNING = ConcurrentHashMap.newKeySet();
     private static Path dir;
     private static volatile boolean on;
 
     public static boolean isOn() {
         return on;
+    }
+
+    /**
+     * What must be closed at the end of the test class; who closes earlier removes itself. JUnit also makes an instance
+     * for a test that is left out, and runs no {@code @AfterEach} for it. Its gateway would disturb all later tests.
+     */
+    public static Set<AutoCloseable> running() {
+        return RUNNING;
     }
 
     @Override
@@ -69,9 +78,12 @@ public final class ThroughGateway implements BeforeAllCallback, AfterAllCallback
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws IOException {
+    public void afterAll(ExtensionContext context) throws Exception {
         if (on) {
             on = false;
+            for (AutoCloseable left : List.copyOf(RUNNING)) {
+                left.close();
+            }
             STARTED.forEach(TestCells::close);
             SECOND_CELLS.values().forEach(TestCluster::close);
             STARTED.clear();

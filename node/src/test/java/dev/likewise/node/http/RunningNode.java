@@ -84,6 +84,7 @@ final class RunningNode implements AutoCloseable {
                 gateway = Optional.of(startGateway(settings));
                 http = gateway.get().http();
                 counters = gateway.get().counters();
+                ThroughGateway.running().add(this);
             } else {
                 gateway = Optional.empty();
                 http = NodeHttp.start(
@@ -234,6 +235,7 @@ final class RunningNode implements AutoCloseable {
 
     @Override
     public void close() {
+        ThroughGateway.running().remove(this);
         gateway.ifPresentOrElse(Gateway::end, http::close);
         cells.forEach(NodeHttp::close);
         if (OPEN.decrementAndGet() == 0) {

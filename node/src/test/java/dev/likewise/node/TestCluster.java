@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Some nodes in this process, on free ports and real disks. */
 public final class TestCluster implements AutoCloseable {
@@ -152,8 +153,7 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until each of these nodes counts so many. */
     public static void awaitTotals(long expected, Node... nodes) {
         for (Node node : nodes) {
-            Awaitility.await()
-                    .atMost(LIMIT)
+            acrossStartOver()
                     .untilAsserted(() -> Assertions.assertThat(total(node)).isEqualTo(expected));
         }
     }
@@ -175,9 +175,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until something is the same of all nodes. */
     public void awaitSame(Function<Node, ?> something) {
-        Awaitility.await()
-                .atMost(LIMIT)
+        acrossStartOver()
                 .until(() -> nodes.values().stream().map(something).distinct().count() == 1);
+    }
+
+    /** A node that starts over gives out its old, closed parts until the new ones have started. */
+    private static ConditionFactory acrossStartOver() {
+        return Awaitility.await()
+                .atMost(LIMIT)
+                .ignoreExceptionsMatching(e -> "the store is closed".equals(e.getMessage()));
     }
 
     @Override

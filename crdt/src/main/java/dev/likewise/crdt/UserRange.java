@@ -73,7 +73,7 @@ public record UserRange(long from, long to) {
 
     /** Whether a cell with this range may have registers of a subject. */
     public boolean hasPartOf(Subject subject) {
-        return placed(subject) == Placed.BY_MEMBER || has(positionOf(new RegisterKey(subject, Relation.FLAG)));
+        return placed(subject) == Placed.BY_MEMBER ? !isEmpty() : has(new RegisterKey(subject, Relation.FLAG));
     }
 
     /** Whether a cell with this range has a position. Each cell has {@link #ANYWHERE}. */

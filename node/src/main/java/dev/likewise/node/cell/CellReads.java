@@ -2,7 +2,6 @@ package dev.likewise.node.cell;
 
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads;
@@ -51,16 +50,12 @@ final class CellReads implements Reads {
         if (counts != null && isShared(subject)) {
             return counted.apply(counts, subject);
         }
-        return counts == null || hasPartOf(counts.range(), subject) ? plain.apply(all, subject) : PnVector.EMPTY;
+        return counts == null || counts.range().hasPartOf(subject) ? plain.apply(all, subject) : PnVector.EMPTY;
     }
 
     /** Whether each cell has some members of a subject. Any other subject is whole in one cell. */
     private static boolean isShared(Subject subject) {
         return UserRange.placed(subject) == UserRange.Placed.BY_MEMBER;
-    }
-
-    private static boolean hasPartOf(UserRange range, Subject subject) {
-        return isShared(subject) ? !range.isEmpty() : range.has(new RegisterKey(subject, Relation.FLAG));
     }
 
     @Override
@@ -91,7 +86,7 @@ final class CellReads implements Reads {
     private List<PresentMember> members(
             Subject subject, String from, int max, Function<String, List<PresentMember>> pages) {
         RegisterCounts counts = half.get();
-        if (counts != null && !hasPartOf(counts.range(), subject)) {
+        if (counts != null && !counts.range().hasPartOf(subject)) {
             return List.of();
         }
         return own(

@@ -53,7 +53,7 @@ final class Audience implements Route {
     }
 
     List<RouteSpec> routes(AudienceSettings settings) {
-        return List.of(AudienceApi.views(this), TrendingRoute.spec(services, settings, () -> Cells.answer(trends())));
+        return List.of(AudienceApi.views(this), TrendingRoute.spec(services, settings, () -> Answers.await(trends())));
     }
 
     @Override
@@ -70,7 +70,7 @@ final class Audience implements Route {
         ForwardedRead views = request.toCell(rates.clientOf(request)).build();
         boolean takesTurns = user == null || request.caller().has(AudienceApi.VIEWS_SCOPE);
         int number = turn.getAndIncrement();
-        Cells.passOn(
+        Answers.passOn(
                 cells.byMap(map -> {
                     List<Cell> order = new ArrayList<>(map.cells());
                     int first = takesTurns
@@ -85,14 +85,14 @@ final class Audience implements Route {
     /** The next cell takes the views if one is away or full. */
     private CompletableFuture<ReadAnswer> send(List<Cell> order, String user, ForwardedRead views) {
         return cells.request(order.get(0), user, views)
-                .exceptionallyCompose(failure -> order.size() > 1 && Cells.isUnavailable(failure)
+                .exceptionallyCompose(failure -> order.size() > 1 && Answers.isUnavailable(failure)
                         ? send(order.subList(1, order.size()), user, views)
                         : CompletableFuture.failedFuture(failure));
     }
 
     /** About how many people have seen each post. Blocks. */
     long[] viewers(List<String> posts) {
-        List<JsonObject> ofCells = Cells.answer(askAll(ForGateways.SKETCHES, posts));
+        List<JsonObject> ofCells = Answers.await(askAll(ForGateways.SKETCHES, posts));
         return posts.stream()
                 .mapToLong(post -> AudienceApi.viewersOf(ofCells.stream()
                         .map(sketches -> Base64.getDecoder().decode(sketches.text(post)))
@@ -102,7 +102,7 @@ final class Audience implements Route {
 
     private CompletableFuture<List<JsonObject>> askAll(String path, List<String> posts) {
         ForwardedRead call = ForGateways.call(path, posts).build();
-        return cells.byMap(map -> Cells.all(map.cells().stream()
+        return cells.byMap(map -> Answers.all(map.cells().stream()
                 .map(cell -> cells.request(cell, null, call).thenApply(ForGateways::json))
                 .toList()));
     }

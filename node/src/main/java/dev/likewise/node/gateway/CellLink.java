@@ -130,6 +130,18 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
         return heard != null && whyEnded == null;
     }
 
+    /** The cell of the node. The link must have been up. */
+    String cell() {
+        return heard.status().getCell();
+    }
+
+    /** Whether the node answers reads now, and also writes if that is asked. */
+    boolean serves(boolean writes) {
+        return isUp()
+                && heard.status().getNotReadable().isEmpty()
+                && (!writes || heard.status().getNotReady().isEmpty());
+    }
+
     /** Why the link has ended; {@code null} while it has not. */
     String whyEnded() {
         return whyEnded;

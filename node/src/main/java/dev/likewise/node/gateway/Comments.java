@@ -55,7 +55,7 @@ final class Comments implements Route, LikesApi.Previews {
         }
         services.reader().run(responder, reader -> {
             ForwardedRead.Builder call = request.toCell(rates.clientOf(request));
-            Cells.passOn(askFirstCell(user, call.setHidesCounts(reader.hidesAllCounts(user))), responder);
+            Answers.passOn(askFirstCell(user, call.setHidesCounts(reader.hidesAllCounts(user))), responder);
         });
     }
 
@@ -66,7 +66,7 @@ final class Comments implements Route, LikesApi.Previews {
             call.setSession(SessionToken.encode(user, session))
                     .setHidesCounts(services.reader().hidesAllCounts(user));
         }
-        JsonObject previews = ForGateways.json(Cells.answer(askFirstCell(user, call)));
+        JsonObject previews = ForGateways.json(Answers.await(askFirstCell(user, call)));
         return posts.stream().map(post -> Ids.utf8(previews.text(post))).toList();
     }
 

@@ -89,9 +89,9 @@ final class Events implements EventPage.Source {
         Map<Long, ReadAnswer> answers = new LinkedHashMap<>();
         asked.forEach((name, answer) -> {
             try {
-                answers.put(SubjectHash.of(name), Cells.answer(answer));
+                answers.put(SubjectHash.of(name), Answers.await(answer));
             } catch (ProblemException e) {
-                if (!Cells.isUnavailable(e)) {
+                if (!Answers.isUnavailable(e)) {
                     throw ofNode(e, name, from);
                 }
                 missed.add(name);
@@ -106,7 +106,7 @@ final class Events implements EventPage.Source {
     }
 
     private static ProblemException ofNode(ProblemException problem, String node, FeedCursor from) {
-        return Cells.header(problem.toForward().getHeadersList(), FeedQuery.CURSOR)
+        return Answers.header(problem.toForward().getHeadersList(), FeedQuery.CURSOR)
                 .map(oldest -> EventsRoute.gone(
                         problem.getMessage() + " (node " + node + ")",
                         from.with(SubjectHash.of(node), oldest).text(EventsRoute.PATH)))
@@ -129,10 +129,11 @@ final class Events implements EventPage.Source {
             List<String> headers = answer.getValue().getHeadersList();
             if (events.size() <= room) {
                 cursor = cursor.with(
-                        answer.getKey(), Cells.header(headers, FeedQuery.CURSOR).orElseThrow());
+                        answer.getKey(),
+                        Answers.header(headers, FeedQuery.CURSOR).orElseThrow());
             }
             more |= events.size() > room
-                    || Cells.header(headers, FeedQuery.MORE).orElseThrow().equals("true");
+                    || Answers.header(headers, FeedQuery.MORE).orElseThrow().equals("true");
         }
         return new Page(this, target, lines, cursor, more, missed);
     }

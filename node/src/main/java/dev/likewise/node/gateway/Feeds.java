@@ -74,7 +74,7 @@ final class Feeds {
         }
 
         Optional<String> header(String name) {
-            return Cells.header(answer.getHeadersList(), name);
+            return Answers.header(answer.getHeadersList(), name);
         }
 
         Stream<Change> changes() {
@@ -121,7 +121,7 @@ final class Feeds {
 
     /** If a node has another map, the consumer gets a 503 or a page without that cell. Its next request finds the new map. */
     private CellMap map() {
-        return Cells.answer(cells.byMap(CompletableFuture::completedFuture));
+        return Answers.await(cells.byMap(CompletableFuture::completedFuture));
     }
 
     /** A cell that does not answer keeps its cursor, and the others go on. */
@@ -138,13 +138,13 @@ final class Feeds {
         Map<String, ProblemException> missing = new TreeMap<>();
         for (Cell cell : map.cells()) {
             try {
-                Page page = Cells.answer(asked.get(cell));
+                Page page = Answers.await(asked.get(cell));
                 pages.add(page);
                 cursor = cursor.with(cell.range().from(), page.cursor());
             } catch (ProblemException e) {
                 // A sum needs all cells. And a later page would find another end.
                 boolean needsAll = query.of() == Of.COUNTS || after.equals(FeedQuery.END);
-                if (needsAll || !(isGone(e) || Cells.isUnavailable(e))) {
+                if (needsAll || !(isGone(e) || Answers.isUnavailable(e))) {
                     throw e;
                 }
                 missing.put(cell.name(), e);
@@ -174,7 +174,7 @@ final class Feeds {
         }
         if (FeedCursor.isPart(after)) {
             // A consumer has moved from a node to a gateway. The first cell refuses a cursor that was never its own.
-            Cells.answer(ask(map.cellOf(0), FeedQuery.CHANGES + "?limit=1&after=" + after));
+            Answers.await(ask(map.cellOf(0), FeedQuery.CHANGES + "?limit=1&after=" + after));
             throw FeedQuery.gone("a cursor of a node, and this is a gateway");
         }
         return fitting(
@@ -213,7 +213,7 @@ final class Feeds {
             long since = silentSinceNanos
                     .updateAndGet(old -> OptionalLong.of(old.orElse(now)))
                     .getAsLong();
-            if (now - since < AUTHORS_WAIT.toNanos() || !Cells.isUnavailable(e)) {
+            if (now - since < AUTHORS_WAIT.toNanos() || !Answers.isUnavailable(e)) {
                 throw e;
             }
             return Change.encode(pages.stream().flatMap(Page::changes).toList());
@@ -231,7 +231,7 @@ final class Feeds {
         if (posts.isEmpty()) {
             return Change.encode(changes);
         }
-        JsonObject authors = ForGateways.json(Cells.answer(cells.request(
+        JsonObject authors = ForGateways.json(Answers.await(cells.request(
                 first, null, ForGateways.call(ForGateways.AUTHORS, posts).build())));
         return Change.encode(changes.stream()
                 .map(change -> change.key().subject().isLikesOfPost()
@@ -262,7 +262,7 @@ final class Feeds {
                                     .map(part -> "&not_before=" + part)
                                     .orElse("")));
         }
-        List<Page> pages = Cells.answer(Cells.all(asked));
+        List<Page> pages = Answers.await(Answers.all(asked));
         FeedCursor next = after.orElseGet(() -> same(map, ""));
         for (Page page : pages) {
             next = next.with(page.cell().range().from(), (page.more() ? "" : COMPLETE) + page.cursor());
@@ -307,7 +307,7 @@ final class Feeds {
         if (namedBy.isEmpty()) {
             return new byte[0];
         }
-        List<JsonObject> ofCells = Cells.answer(Cells.all(map.cells().stream()
+        List<JsonObject> ofCells = Answers.await(Answers.all(map.cells().stream()
                 .map(cell -> cells.request(
                                 cell,
                                 null,

@@ -165,7 +165,7 @@ final class Following {
     /** Keeps the parts of a push, and then tells the watch. Runs on the link's event loop. */
     void pushed(CellLink link, Push push) {
         UserRange range = new UserRange(push.getFrom(), push.getTo());
-        Source source = sources.get(link.heard().status().getCell());
+        Source source = sources.get(link.cell());
         if (source == null || !source.link.equals(link) || !source.range.equals(range)) {
             return;
         }

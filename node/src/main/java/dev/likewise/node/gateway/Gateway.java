@@ -154,7 +154,7 @@ public final class Gateway implements AutoCloseable {
 
     private void keep() {
         try {
-            cells.keep();
+            cells.keeper().keep();
             following.keep();
             view.keep();
             role.keep();

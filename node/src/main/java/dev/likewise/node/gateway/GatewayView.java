@@ -133,16 +133,12 @@ final class GatewayView implements NodeView {
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {
+        String trouble = cells.links().trouble(cell, link);
         if (!link.isUp()) {
-            return new GatewayStatus.Link(
-                    link.url(), "", "", false, cells.links().trouble(link.url()).orElse("not dialled yet"));
+            return new GatewayStatus.Link(link.url(), "", "", false, trouble);
         }
-        CellLink.Heard heard = link.heard();
-        String trouble = heard.status().getCell().equals(cell)
-                ? heard.status().getNotReadable()
-                : "the node's setting cell is " + heard.status().getCell();
-        return new GatewayStatus.Link(
-                link.url(), heard.replica().region(), heard.replica().node(), trouble.isEmpty(), trouble);
+        ReplicaId node = link.heard().replica();
+        return new GatewayStatus.Link(link.url(), node.region(), node.node(), trouble.isEmpty(), trouble);
     }
 
     @Override
@@ -166,7 +162,8 @@ final class GatewayView implements NodeView {
         if (stopping) {
             return Optional.of("the gateway stops");
         }
-        return cells.whyNoMap()
+        return cells.keeper()
+                .whyNoMap()
                 .or(() -> warnings().size() == cells.map().cells().size()
                         ? Optional.of(String.join("; ", warnings()))
                         : Optional.empty());
@@ -183,7 +180,7 @@ final class GatewayView implements NodeView {
     public List<String> warnings() {
         return cells.map().cells().stream()
                 .filter(cell -> cells.nearest(cell) == null)
-                .map(cell -> cells.whyAway(cell.name(), cell.urls()))
+                .map(cell -> cells.links().whyAway(cell.name(), cell.urls()))
                 .toList();
     }
 
@@ -272,8 +269,8 @@ final class GatewayView implements NodeView {
     public SortedMap<String, String> applied(Subject post) {
         Call call = Call.newBuilder().setApplied(post.id()).build();
         SortedMap<String, String> applied = new TreeMap<>();
-        Cells.await(cells.byMap(map -> Cells.all(map.cells().stream()
-                        .map(cell -> cells.ask(cell, null, call::toBuilder))
+        Answers.awaitAsStore(cells.byMap(map -> Answers.all(map.cells().stream()
+                        .map(cell -> cells.ask(cell, null, call))
                         .toList())))
                 .forEach(replied -> applied.putAll(replied.reply().getAppliedMap()));
         return applied;

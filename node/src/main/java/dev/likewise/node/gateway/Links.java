@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +86,33 @@ final class Links implements AutoCloseable {
     /** Why there is no link to a URL; empty if there is one, or if the first attempt has not ended. */
     Optional<String> trouble(String url) {
         return Optional.ofNullable(troubles.get(url));
+    }
+
+    /** Whether the first attempt to dial a URL has not ended yet. */
+    boolean isFirstDialled(String url) {
+        CellLink link = links.get(url);
+        return trouble(url).isEmpty() && (link == null || link.heard() == null);
+    }
+
+    /** Why a node does not serve reads of a cell, for operators; empty if it does. */
+    String trouble(String cell, CellLink link) {
+        if (!link.isUp()) {
+            return trouble(link.url()).orElse("not dialled yet");
+        }
+        return link.cell().equals(cell)
+                ? link.heard().status().getNotReadable()
+                : "the node's setting cell is " + link.cell();
+    }
+
+    /** Why no node of a cell serves, for operators. It names URLs, so clients must not see it. */
+    String whyAway(String cell, Collection<String> urls) {
+        return all().stream()
+                .filter(link -> urls.contains(link.url()))
+                .map(link -> link.url() + ": "
+                        + (link.isUp() && link.cell().equals(cell)
+                                ? link.heard().status().getNotReady()
+                                : trouble(cell, link)))
+                .collect(Collectors.joining("; ", "no node of cell " + cell + " serves (", ")"));
     }
 
     /** Dials the URLs that need it, and ends the links to all others. Call it several times a second. */

@@ -113,7 +113,7 @@ final class Parts {
                 ask(cell, missing);
             }
         }
-        return Cells.all(parts);
+        return Answers.all(parts);
     }
 
     /** A fresh part, or one that is asked for already. Otherwise adds the part to those that the caller asks for. */
@@ -135,9 +135,8 @@ final class Parts {
         misses.add(missing.size());
         LookCall.Builder look = LookCall.newBuilder();
         missing.keySet().forEach(key -> look.addSubjects(CellFrames.name(key.subject())));
-        LookCall call = look.build();
-        cells.ask(cell, null, () -> Call.newBuilder().setLook(call))
-                .thenApply(replied -> keep(cell.range(), replied))
+        cells.ask(cell, null, Call.newBuilder().setLook(look).build())
+                .thenApply(this::keep)
                 .whenComplete((parts, failure) -> {
                     int at = 0;
                     for (Map.Entry<Key, CompletableFuture<Part>> one : missing.entrySet()) {
@@ -157,7 +156,7 @@ final class Parts {
      * could show a count that is hidden by now. So a flag stands in only if it was fresh when its cell went away.
      */
     private Part lastKnown(Cell cell, Key key, Throwable failure) {
-        boolean isAway = Cells.is(failure, ProblemType.NOT_READABLE) && cells.nearest(cell) == null;
+        boolean isAway = Answers.is(failure, ProblemType.NOT_READABLE) && cells.nearest(cell) == null;
         Part part = isAway ? kept.getIfPresent(key) : null;
         if (part == null || !Relation.isFlag(key.subject().relation())) {
             return part;
@@ -167,9 +166,9 @@ final class Parts {
     }
 
     /** Keeps the parts of a reply. Returns the newest known part in place of each. */
-    List<Part> keep(UserRange range, Cells.Replied replied) {
+    List<Part> keep(Cells.Replied replied) {
         return replied.reply().getPartsList().stream()
-                .map(part -> keep(range, replied.link(), part, () -> false))
+                .map(part -> keep(replied.cell().range(), replied.link(), part, () -> false))
                 .toList();
     }
 

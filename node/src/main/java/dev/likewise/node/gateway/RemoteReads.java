@@ -77,7 +77,7 @@ final class RemoteReads implements Reads, Receipts {
 
     private List<Part> partsOf(Subject subject) {
         List<Part> known = parts.inMemory(subject);
-        return known == null ? Cells.await(parts.read(subject)) : known;
+        return known == null ? Answers.awaitAsStore(parts.read(subject)) : known;
     }
 
     @Override
@@ -117,7 +117,7 @@ final class RemoteReads implements Reads, Receipts {
     public List<StoredRegister> registers(List<RegisterKey> keys) {
         List<RegisterKey> asked = keys.stream().filter(key -> !isFlag(key)).toList();
         Map<RegisterKey, Register> found =
-                asked.isEmpty() ? Map.of() : Cells.await(cells.byMap(map -> look(map, asked)));
+                asked.isEmpty() ? Map.of() : Answers.awaitAsStore(cells.byMap(map -> look(map, asked)));
         return keys.stream()
                 .map(key -> stored(isFlag(key) ? partsOf(key.subject()).get(0).flag() : found.get(key)))
                 .toList();
@@ -153,7 +153,7 @@ final class RemoteReads implements Reads, Receipts {
                 found.put(some.get(i), CellFrames.register(reply.getRegisters(i)));
             }
         })));
-        return Cells.all(calls).thenApply(done -> found);
+        return Answers.all(calls).thenApply(done -> found);
     }
 
     /**
@@ -173,9 +173,8 @@ final class RemoteReads implements Reads, Receipts {
             }
         }
         subjects.forEach(subject -> look.addSubjects(CellFrames.name(subject)));
-        LookCall call = look.build();
-        return cells.ask(cell, user, () -> Call.newBuilder().setLook(call)).thenApply(replied -> {
-            parts.keep(cell.range(), replied);
+        return cells.ask(cell, user, Call.newBuilder().setLook(look).build()).thenApply(replied -> {
+            parts.keep(replied);
             return replied.reply();
         });
     }
@@ -183,7 +182,7 @@ final class RemoteReads implements Reads, Receipts {
     @Override
     public List<PresentMember> members(Subject subject, String after, int max) {
         if (!after.isEmpty() || max != SAMPLE_ROWS || !parts.keeps()) {
-            return Cells.await(members(subject, after, max, false));
+            return Answers.awaitAsStore(members(subject, after, max, false));
         }
         // Caffeine logs each future that fails. So a failure is kept as "no value", and the caller asks once more.
         List<PresentMember> sample = samples.get(
@@ -195,7 +194,7 @@ final class RemoteReads implements Reads, Receipts {
 
     /** A count is shown while a cell is away, if its last part is known. The sample must not stop that. */
     private List<PresentMember> sampleOfCellsThatServe(Subject subject) {
-        return Cells.await(members(subject, "", SAMPLE_ROWS, false, cell -> cells.nearest(cell) != null));
+        return Answers.awaitAsStore(members(subject, "", SAMPLE_ROWS, false, cell -> cells.nearest(cell) != null));
     }
 
     /** Forgets the sample of a subject, if a write of this register may have changed it. */
@@ -215,7 +214,7 @@ final class RemoteReads implements Reads, Receipts {
 
     @Override
     public List<PresentMember> membersBefore(Subject subject, String before, int max) {
-        return Cells.await(members(subject, before, max, true));
+        return Answers.awaitAsStore(members(subject, before, max, true));
     }
 
     private CompletableFuture<List<PresentMember>> members(Subject subject, String after, int max, boolean backwards) {
@@ -250,7 +249,7 @@ final class RemoteReads implements Reads, Receipts {
         long position = UserRange.positionOf(new RegisterKey(new Subject(relation, member), member));
         // Likes of comments are in the first cell. No list shows them, but an account adopts them from a visitor.
         boolean alsoFirst = relation == Relation.LIKE && member.startsWith(Relation.VISITOR_PREFIX);
-        return Cells.await(merged(
+        return Answers.awaitAsStore(merged(
                 cell -> cell.range().has(position) || (alsoFirst && cell.range().has(0)),
                 member,
                 Call.newBuilder().setRows(rows).build(),
@@ -267,9 +266,9 @@ final class RemoteReads implements Reads, Receipts {
             Function<CallReply, Stream<T>> rows,
             Comparator<T> order,
             int max) {
-        return cells.byMap(map -> Cells.all(map.cells().stream()
+        return cells.byMap(map -> Answers.all(map.cells().stream()
                         .filter(asked)
-                        .map(cell -> cells.ask(cell, user, call::toBuilder))
+                        .map(cell -> cells.ask(cell, user, call))
                         .toList()))
                 .thenApply(replies -> replies.stream()
                         .flatMap(replied -> rows.apply(replied.reply()))
@@ -291,7 +290,8 @@ final class RemoteReads implements Reads, Receipts {
                         .setKeyHigh(key.high())
                         .setKeyLow(key.low()))
                 .build();
-        CallReply reply = Cells.await(cells.askAt(UserRange.positionOf(user), user, call::toBuilder))
+        CallReply reply = Answers.awaitAsStore(
+                        cells.byMap(map -> cells.ask(map.cellOf(UserRange.positionOf(user)), user, call)))
                 .reply();
         return reply.hasReceipt() ? Optional.of(ReceiptEntries.receipt(reply.getReceipt())) : Optional.empty();
     }

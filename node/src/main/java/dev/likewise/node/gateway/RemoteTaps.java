@@ -1,6 +1,5 @@
 package dev.likewise.node.gateway;
 
-import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -31,11 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,32 +83,12 @@ final class RemoteTaps implements Taps, Siblings {
         /** Clients state an age in whole milliseconds. */
         private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1) / 2;
 
-        static Turn of(Call.Builder call) {
-            ForwardedTap.Builder tap = tapIn(call);
-            long ago = TimeUnit.MICROSECONDS.toNanos(tap.getAgeMicros() + tap.getWaitedMicros());
-            return new Turn(System.nanoTime() - ago, tap.getAgeMicros(), 0);
-        }
-
-        private static ForwardedTap.Builder tapIn(Call.Builder call) {
-            return call.hasTap()
-                    ? call.getTapBuilder().getTapBuilder()
-                    : call.getWriteBuilder().getTapBuilder();
-        }
-
         boolean follows(Turn earlier) {
             return ageMicros == 0 || tappedNanos - earlier.tappedNanos > -TOLERANCE_NANOS;
         }
 
         Turn after(Turn earlier) {
             return new Turn(tappedNanos, Math.min(ageMicros, earlier.ageMicros), earlier.stamp);
-        }
-
-        /** @param sinceNanos when the turn has come */
-        Call.Builder date(Call.Builder call, long sinceNanos) {
-            tapIn(call)
-                    .setAgeMicros(ageMicros)
-                    .setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - sinceNanos));
-            return call.setAfter(stamp);
         }
 
         /** @param reply {@code null} if the write has failed */
@@ -135,74 +113,108 @@ final class RemoteTaps implements Taps, Siblings {
         this.pauses = pauses;
     }
 
-    /**
-     * Sends a write when the one before it on the same register has ended. Otherwise a write that is sent again could
-     * overtake the next one.
-     *
-     * @param roomNanos how long the write is sent again while its cell is overloaded
-     */
-    private CompletableFuture<CallReply> write(RegisterKey key, Supplier<Call.Builder> call, long roomNanos) {
-        long until = System.nanoTime() + roomNanos;
-        Turn own = Turn.of(call.get());
-        CompletableFuture<Turn> ended = new CompletableFuture<>();
-        CompletableFuture<Turn> before = underWay.put(key, ended);
-        if (before == null) {
-            return send(key, call, until, own, ended);
+    /** One write, from its arrival to its end. One of its attempts runs at a time. */
+    private final class Write {
+        private final RegisterKey key;
+        private final ForwardedTap.Builder tap;
+        private final Function<ForwardedTap.Builder, Call.Builder> call;
+        private final long roomUntilNanos;
+        private final CompletableFuture<Turn> ended = new CompletableFuture<>();
+        private long waitsSinceNanos;
+        private long afterStamp;
+        private boolean mayBeWritten;
+
+        /**
+         * @param call puts the tap into a call
+         * @param roomNanos how long the write is sent again while its cell is overloaded
+         */
+        Write(
+                RegisterKey key,
+                ForwardedTap.Builder tap,
+                Function<ForwardedTap.Builder, Call.Builder> call,
+                long roomNanos) {
+            long now = System.nanoTime();
+            this.key = key;
+            this.tap = tap;
+            this.call = call;
+            this.roomUntilNanos = now + roomNanos;
+            this.waitsSinceNanos = now - TimeUnit.MICROSECONDS.toNanos(tap.getWaitedMicros());
         }
-        // Not on the same thread: a long queue of failures must not end by recursion.
-        return before.thenComposeAsync(earlier -> {
-            if (!own.follows(earlier)) {
-                return send(key, call, until, earlier, ended);
-            }
-            Turn turn = own.after(earlier);
-            long since = System.nanoTime();
-            return send(key, () -> turn.date(call.get(), since), until, turn, ended);
-        });
-    }
 
-    /** @param ended gets the turn for the next write, when this one has ended */
-    private CompletableFuture<CallReply> send(
-            RegisterKey key, Supplier<Call.Builder> call, long untilNanos, Turn turn, CompletableFuture<Turn> ended) {
-        boolean ofUser = UserRange.placed(key.subject()) == UserRange.Placed.BY_SUBJECT;
-        String user = ofUser ? key.subject().id() : key.member();
-        Supplier<CompletableFuture<CallReply>> writing = () -> cells.byMap(map -> {
-            Cell cell = map.cellOf(UserRange.positionOf(key));
-            return cells.ask(cell, user, call).thenApply(replied -> {
-                parts.keep(cell.range(), replied);
-                reads.written(key);
-                return replied.reply();
+        /**
+         * Sends the write when the one before it on the same register has ended. Otherwise a write that is sent again
+         * could overtake the next one.
+         */
+        CompletableFuture<CallReply> begin() {
+            Turn own = new Turn(
+                    waitsSinceNanos - TimeUnit.MICROSECONDS.toNanos(tap.getAgeMicros()), tap.getAgeMicros(), 0);
+            CompletableFuture<Turn> before = underWay.put(key, ended);
+            if (before == null) {
+                return finish(own);
+            }
+            // Not on the same thread: a long queue of failures must not end by recursion.
+            return before.thenComposeAsync(earlier -> {
+                if (!own.follows(earlier)) {
+                    return finish(earlier);
+                }
+                Turn turn = own.after(earlier);
+                tap.setAgeMicros(turn.ageMicros());
+                waitsSinceNanos = System.nanoTime();
+                afterStamp = turn.stamp();
+                return finish(turn);
             });
-        });
-        return withRoom(writing, untilNanos).whenComplete((reply, failure) -> {
-            underWay.remove(key, ended);
-            ended.complete(turn.answered(reply));
-        });
-    }
+        }
 
-    private static CompletableFuture<CallReply> withRoom(
-            Supplier<CompletableFuture<CallReply>> writing, long untilNanos) {
-        return writing.get().exceptionallyCompose(failure -> {
-            if (!Cells.is(failure, ProblemType.OVERLOADED) || System.nanoTime() - untilNanos >= 0) {
-                return CompletableFuture.failedFuture(failure);
+        /** @param turn goes to the next write, when this one has ended */
+        private CompletableFuture<CallReply> finish(Turn turn) {
+            return send().whenComplete((reply, failure) -> {
+                underWay.remove(key, ended);
+                ended.complete(turn.answered(reply));
+            });
+        }
+
+        private CompletableFuture<CallReply> send() {
+            boolean ofUser = UserRange.placed(key.subject()) == UserRange.Placed.BY_SUBJECT;
+            String user = ofUser ? key.subject().id() : key.member();
+            return cells.write(UserRange.positionOf(key), user, this::attempt, () -> mayBeWritten = true)
+                    .thenApply(replied -> {
+                        parts.keep(replied);
+                        reads.written(key);
+                        return replied.reply();
+                    })
+                    .exceptionallyCompose(this::refused);
+        }
+
+        private Call.Builder attempt() {
+            tap.setWaitedMicros(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - waitsSinceNanos));
+            return call.apply(tap).setAfter(afterStamp);
+        }
+
+        private CompletableFuture<CallReply> refused(Throwable failure) {
+            if (Answers.is(failure, ProblemType.OVERLOADED) && System.nanoTime() - roomUntilNanos < 0) {
+                return Answers.pause(ROOM_PAUSE_MILLIS).thenCompose(paused -> send());
             }
-            Executor later = CompletableFuture.delayedExecutor(ROOM_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
-            return CompletableFuture.runAsync(() -> {}, later).thenCompose(paused -> withRoom(writing, untilNanos));
-        });
+            // A refusal promises that nothing has happened, but it is only the word of the last node.
+            return CompletableFuture.failedFuture(
+                    mayBeWritten && !Answers.is(failure, ProblemType.OUTCOME_UNKNOWN)
+                            ? TapService.unknown("a node did not answer, and then: "
+                                    + problem(failure).getMessage())
+                            : failure);
+        }
     }
 
     @Override
     public void forward(Region.Errand errand) {
-        Supplier<Call.Builder> call = () -> {
-            Forward.Builder tap = Forward.newBuilder().setUser(errand.user());
-            errand.describe(tap);
-            return Call.newBuilder().setTap(tap);
-        };
-        RegisterKey key = RegisterKey.like(call.get().getTap().getTap().getPost(), errand.user());
+        Forward.Builder forward = Forward.newBuilder().setUser(errand.user());
+        errand.describe(forward);
+        RegisterKey key = RegisterKey.like(forward.getTap().getPost(), errand.user());
         List<Subject> shown = List.of(
                 key.subject(), new Subject(Relation.HIDES_COUNT, key.subject().id()));
         // The other cells' parts travel while the tap waits for its disk.
         CompletableFuture<?> others = parts.read(cells.map(), shown, rangeOf(key));
-        write(key, call, 0).whenComplete((reply, failure) -> {
+        Write write = new Write(
+                key, forward.getTap().toBuilder(), tap -> Call.newBuilder().setTap(forward.setTap(tap)), 0);
+        write.begin().whenComplete((reply, failure) -> {
             if (failure != null) {
                 errand.answered(ForwardAnswer.newBuilder()
                         .setProblem(problem(failure).toForward())
@@ -230,10 +242,10 @@ final class RemoteTaps implements Taps, Siblings {
     }
 
     private static ProblemException problem(Throwable failure) {
-        if (Cells.cause(failure) instanceof ProblemException problem) {
+        if (Answers.cause(failure) instanceof ProblemException problem) {
             return problem;
         }
-        SafeLog.error(LOG, "A write failed", Cells.cause(failure));
+        SafeLog.error(LOG, "A write failed", Answers.cause(failure));
         return TapService.unknown("a bug; the gateway's log has more");
     }
 
@@ -250,7 +262,7 @@ final class RemoteTaps implements Taps, Siblings {
             return Accepted.OVERLOADED;
         }
         CompletableFuture<CallReply> written = knowsAge(tap.request().age())
-                ? write(tap.key(), () -> call(tap), ROOM_NANOS)
+                ? writeOf(tap).begin()
                 : CompletableFuture.failedFuture(
                         TapService.unknown("the gateway stood still, so the age of the tap is not known"));
         written.whenComplete((reply, failure) -> {
@@ -266,15 +278,17 @@ final class RemoteTaps implements Taps, Siblings {
         return Accepted.TAKEN;
     }
 
-    private static Call.Builder call(PendingTap tap) {
+    private Write writeOf(PendingTap tap) {
         TapRequest request =
                 tap.dated().map(dated -> tap.request().reacting(dated.kind())).orElse(tap.request());
-        WriteCall.Builder write = WriteCall.newBuilder()
-                .setKey(CellFrames.bytes(tap.key()))
-                .setTap(Forwarding.toForward(request, "key"))
-                .setBarrier(!tap.writes());
+        WriteCall.Builder write =
+                WriteCall.newBuilder().setKey(CellFrames.bytes(tap.key())).setBarrier(!tap.writes());
         tap.dated().ifPresent(dated -> write.setDate(dated.date().packed()));
-        return Call.newBuilder().setWrite(write);
+        return new Write(
+                tap.key(),
+                Forwarding.toForward(request, "key"),
+                dated -> Call.newBuilder().setWrite(write.setTap(dated)),
+                ROOM_NANOS);
     }
 
     /** The result has no columns: no answer to such a write shows them. */

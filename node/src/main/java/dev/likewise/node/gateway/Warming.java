@@ -48,7 +48,7 @@ final class Warming {
                 .setMethod(HttpMethod.POST.name())
                 .setTrusted(true)
                 .build();
-        List<Boolean> done = Cells.answer(Cells.all(cells.nodes().values().stream()
+        List<Boolean> done = Answers.await(Answers.all(cells.nodes().values().stream()
                 .map(link -> cells.request(link, call).handle((answer, failure) -> failure == null))
                 .toList()));
         int warm = Collections.frequency(done, true);

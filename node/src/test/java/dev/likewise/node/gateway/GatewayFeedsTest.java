@@ -217,7 +217,7 @@ class GatewayFeedsTest {
                 .setRequest(Forward.newBuilder()
                         .setRead(ForGateways.call("/v1/export", List.of()).setTrusted(true)));
         assertThat(link.call(export)
-                        .handle((page, failure) -> Cells.is(failure, ProblemType.MISDIRECTED))
+                        .handle((page, failure) -> Answers.is(failure, ProblemType.MISDIRECTED))
                         .get())
                 .isTrue();
     }

@@ -3,9 +3,12 @@ package dev.likewise.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
 import java.io.IOException;
@@ -205,6 +208,28 @@ class GatewayTest {
         assertThat(count(gateway, "p", "ann").json().members()).containsEntry("liked", false);
     }
 
+    /** The second node refuses the tap for good, but the first one is still writing it. */
+    @Test
+    void aRefusalAfterAnUnknownOutcomePromisesNothing() throws Exception {
+        TestCluster a = cells.cell("a", "us", "eu");
+        Gateway gateway = cells.gateway("us");
+        call(a.get("eu").httpAddress(), "POST", "/v1/posts/q/likes", "ann", "", "Idempotency-Key", "k");
+        a.get("us").faults().orElseThrow().putDiskFault(new DiskFault(3_000, false));
+        CellLink toUs = gateway.cells().nearest(gateway.map().cellOf(0));
+        HttpRequest like = HttpRequest.newBuilder(URI.create(
+                        "http://127.0.0.1:" + gateway.httpAddress().getPort() + "/v1/posts/p/likes?user=ann"))
+                .header("Idempotency-Key", "k")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+
+        CompletableFuture<HttpResponse<String>> answer = HTTP.sendAsync(like, HttpResponse.BodyHandlers.ofString());
+        await().atMost(LIMIT).during(Duration.ofMillis(300)).until(() -> toUs.calls() > 0);
+        toUs.end("the test cuts the link");
+
+        assertThat(answer.join().body()).contains("outcome-unknown", "Idempotency-Key");
+        a.get("us").faults().orElseThrow().putDiskFault(DiskFault.NONE);
+    }
+
     @Test
     void whileTheFirstCellIsAwayOnlyCountsAreShownThatWereSurelyNotHidden() throws Exception {
         TestCluster a = cells.cell("a", "us");
@@ -264,6 +289,20 @@ class GatewayTest {
             await().atMost(LIMIT).until(() -> messages.stream().anyMatch(text -> text.contains("\"count\":3")));
         }
         socket.abort();
+    }
+
+    @Test
+    void aGatewayDialsANewCellBeforeThatCellHasUsers() {
+        TestCluster a = cells.cell("a", "us");
+        Gateway gateway = cells.gateway("us");
+        Node added = a.start(a.config("us", "us-2").with("cell", "b"));
+
+        a.get("us").cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of(TestCells.adminUrl(added))));
+
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(gateway.view().peers()).hasSize(2).allMatch(PeerStatus::isUp));
+        assertThat(gateway.map().rangeOf("a")).isEqualTo(UserRange.ALL);
     }
 
     @Test

@@ -189,10 +189,13 @@ final class Workloads {
     private void cells() throws IOException {
         List<Server> servers = new ArrayList<>(lab.nodes());
         servers.add(lab.cells("one-cell", 1));
-        servers.add(lab.cells("two-cells", 2));
+        Server two = lab.cells("two-cells", 2);
+        servers.add(two);
         for (Server server : servers) {
             contest.enter(server.name(), server, server.load(Protocol.HTTP, Traffic.likes(1), plan.connections));
         }
+        // A tap is cheaper if more taps share its sync. So here each of the two nodes has as many clients as the one.
+        contest.enter("two-cells 2x clients", two, two.load(Protocol.HTTP, Traffic.likes(1), 2 * plan.connections));
     }
 
     private List<Nodes> world() throws IOException {

@@ -58,6 +58,9 @@ public final class Division implements Divisions, AutoCloseable {
     /** The pause between two looks. */
     private static final long LOOK_MILLIS = 100;
 
+    /** How long the map has the new cell's URLs before that cell gets users. Gateways dial meanwhile, so no tap waits. */
+    private static final long DIAL_MILLIS = 1_000;
+
     /** How long the dropping works in one look. Users' taps share the writers and the links with it. */
     private static final long DROP_MILLIS = 20;
     /** How often a member that drops tells the others that it still comes further. */
@@ -195,21 +198,34 @@ public final class Division implements Divisions, AutoCloseable {
     @Override
     public CompletionStage<Progress> divide(String into, List<String> urls) {
         return onThread(() -> {
-            Halves halves = halves();
-            StoredMap stored = halves.stored();
-            CellMap next = stored.map().with(into, stored.held().middle(), urls);
-            require(
-                    !stored.isNone(),
-                    "this cluster has no map of cells; start a gateway, and send all clients through it first");
-            if (halves.runs()) {
-                require(halves.into().equals(into), "the cell divides into " + halves.into() + "; wait for the end");
-            } else {
-                require(stored.map().rangeOf(into).isEmpty(), "cell " + into + " has users already; choose a new name");
-                requireNewNodes(stored.holder(), into);
+            // Version 1 loses to each other entry. A later one without users would give up another operator's division.
+            CellMap announced = CellMap.of(List.of(new CellMap.Entry(into, 1, UserRange.POSITIONS, urls)));
+            if (mayBegin(into) && cell.map().entry(into).isEmpty()) {
+                cell.change(announced);
+                Thread.sleep(DIAL_MILLIS);
+            }
+            StoredMap stored = cell.stored();
+            if (mayBegin(into)) {
                 LOG.info("an operator divides cell {}: {} gets the upper half", stored.holder(), into);
-                cell.change(next);
+                cell.change(stored.map().with(into, stored.held().middle(), urls));
             }
         });
+    }
+
+    /** Returns false if this division runs already, and throws if it cannot begin. */
+    private boolean mayBegin(String into) {
+        Halves halves = halves();
+        StoredMap stored = halves.stored();
+        require(
+                !stored.isNone(),
+                "this cluster has no map of cells; start a gateway, and send all clients through it first");
+        if (halves.runs()) {
+            require(halves.into().equals(into), "the cell divides into " + halves.into() + "; wait for the end");
+            return false;
+        }
+        require(stored.map().rangeOf(into).isEmpty(), "cell " + into + " has users already; choose a new name");
+        requireNewNodes(stored.holder(), into);
+        return true;
     }
 
     private void requireNewNodes(String from, String into) {
@@ -444,7 +460,7 @@ public final class Division implements Divisions, AutoCloseable {
             // Of two divisions at the same time, the loser's entry would get the users next.
             for (CellMap.Entry entry : map.entries()) {
                 if (entry.from() == halves.stored().held().middle()) {
-                    map = map.with(entry.name(), UserRange.POSITIONS, entry.urls());
+                    map = map.with(entry.name(), UserRange.POSITIONS, List.of());
                 }
             }
             cell.change(map);

@@ -96,7 +96,7 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
         }
         // The map comes first: whoever is refused by the fence asks for it.
         state = new State(stored, range, dividing ? new RegisterCounts(range, placement, engine) : null);
-        engine.takeOnly(range);
+        engine.takeOnly(range, dividing);
         if (before.half() != null) {
             before.half().close();
         }

@@ -150,7 +150,10 @@ final class RegisterCounts implements AutoCloseable {
                 }
             }
             members += page.size();
-            page = view.registers(key.subject(), page.get(page.size() - 1).key().member(), PAGE);
+            page = page.size() < PAGE
+                    ? List.of()
+                    : view.registers(
+                            key.subject(), page.get(page.size() - 1).key().member(), PAGE);
         }
         count.large = members >= LARGE_MEMBERS;
         synchronized (count) {

@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 final class CellFence {
     private volatile UserRange range = UserRange.ALL;
     private volatile UserRange sealed = UserRange.ALL;
+    private volatile boolean dividing;
 
     UserRange range() {
         return range;
@@ -32,7 +33,12 @@ final class CellFence {
         return sealed;
     }
 
-    synchronized void moveTo(UserRange next) {
+    boolean isDividing() {
+        return dividing;
+    }
+
+    synchronized void moveTo(UserRange next, boolean divides) {
+        dividing = divides;
         if (!next.equals(range)) {
             sealed = UserRange.ALL;
             range = next;

@@ -175,13 +175,17 @@ public final class Engine implements Taps {
         return fence.range();
     }
 
-    /** From now on, takes only the taps of this range. Taps that were taken before still commit. Never blocks. */
-    public void takeOnly(UserRange range) {
+    /**
+     * From now on, takes only the taps of this range. Taps that were taken before still commit. Never blocks.
+     *
+     * @param dividing whether the store also has the registers of another range. Long work is slower then.
+     */
+    public void takeOnly(UserRange range, boolean dividing) {
         if (!range.equals(fence.range())) {
             // Both halves of a cell have counted all likes so far. Their sum would be twice the trend.
             heat.forgetLikes();
         }
-        fence.moveTo(range);
+        fence.moveTo(range, dividing);
     }
 
     /**

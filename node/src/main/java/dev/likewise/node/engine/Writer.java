@@ -36,6 +36,12 @@ final class Writer implements Runnable {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
+     * The share of a writer's time that long work gets while the cell divides and taps come. After the cut each node
+     * reads all its registers, to derive columns. No count depends on that work, so it must not delay taps.
+     */
+    private static final int DIVIDING_PERCENT = 5;
+
+    /**
      * What all writers of a node share. All of it is safe for all threads.
      *
      * @param recovery has the current generation and the durable member table
@@ -61,7 +67,8 @@ final class Writer implements Runnable {
     private final Mailbox mailbox;
     private final Semaphore backlog;
     private final TickSchedule ticks;
-    private final CatchUpPace pace;
+    private final Pace records;
+    private final Pace longWork = new Pace(DIVIDING_PERCENT);
 
     /** The generation of the driver's replicas. The writer makes no step in another one. */
     private Generation loaded;
@@ -83,7 +90,7 @@ final class Writer implements Runnable {
         this.backlog = new Semaphore(context.settings().syncBacklogSteps());
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
-        this.pace = new CatchUpPace(context.settings().catchUpPercent());
+        this.records = new Pace(context.settings().catchUpPercent());
     }
 
     /** See {@link Mailbox#reserveTap}. */
@@ -158,7 +165,9 @@ final class Writer implements Runnable {
     private void cycle() {
         Generation current = context.recovery().current();
         Now now = context.clock().now();
-        pace.stepBegins(System.nanoTime());
+        long begun = System.nanoTime();
+        records.stepBegins(begun);
+        longWork.stepBegins(begun);
         try {
             if (current != loaded && !current.failed()) {
                 load(current);
@@ -166,7 +175,10 @@ final class Writer implements Runnable {
             if (ticks.takeDue(now.ticks())) {
                 driver.tick();
             }
-            driver.proceed();
+            if (longWork.mayWork()) {
+                longWork.worked(driver.isUnfinished() && context.fence().isDividing());
+                driver.proceed();
+            }
             takeInputs();
             if (current.failed()) {
                 abandon(current);
@@ -181,19 +193,20 @@ final class Writer implements Runnable {
             current.fail(Generation.Cause.BROKEN, e);
             abandon(current);
         }
-        if (!stopping && !driver.isUnfinished()) {
-            sleep(now);
+        long rest = longWork.stepEnds(System.nanoTime());
+        if (!stopping && (rest > 0 || !driver.isUnfinished())) {
+            long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
+            sleep(rest > 0 ? Math.min(rest, untilTick) : untilTick);
         }
     }
 
-    /** Sleeps until there is work. */
-    private void sleep(Now now) {
-        long untilTick = TimeUnit.MILLISECONDS.toNanos(ticks.millisUntilDue(now.ticks()));
-        long rest = pace.stepEnds(System.nanoTime());
+    /** Sleeps until there is work, but at most so long. */
+    private void sleep(long nanos) {
+        long rest = records.stepEnds(System.nanoTime());
         if (rest > 0) {
-            wakeup.await(Math.min(untilTick, rest), mailbox::hasOnlyRecords);
+            wakeup.await(Math.min(nanos, rest), mailbox::hasOnlyRecords);
         } else {
-            wakeup.await(untilTick, mailbox::isEmpty);
+            wakeup.await(nanos, mailbox::isEmpty);
         }
     }
 
@@ -211,15 +224,16 @@ final class Writer implements Runnable {
     private void takeInputs() {
         EngineSettings settings = context.settings();
         mailbox.drainUrgent(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
-        if (pace.mayTakeRecords() || stopping) {
+        if (records.mayWork() || stopping) {
             mailbox.drainFromPeers(this::take, settings.stepPeerInputs(), settings.stepPeerBytes());
-            pace.tookRecords(mailbox.recordBytes() > 0);
+            records.worked(mailbox.recordBytes() > 0);
         }
         // The step has already read its time, so a later pause cannot make a stamp too new.
         context.pauses().look();
         List<Input.Tap> late = new ArrayList<>();
         if (mailbox.drainTaps(input -> takeTap(input, late), settings.stepTaps()) > 0) {
-            pace.tookTaps();
+            records.tookTaps();
+            longWork.tookTaps();
         }
         if (!late.isEmpty()) {
             context.sync().fail(late, "the node stood still, and how long this tap has waited is not known");
@@ -344,11 +358,11 @@ final class Writer implements Runnable {
     }
 
     /**
-     * Limits the time that a writer spends on peers' records while taps come. After a step with records, if more of
-     * them wait, the writer takes none for a while, so that records get their share of the time and no more. Taps and
-     * urgent messages go on. Without taps there is no limit. Only the writer uses this.
+     * Limits the time that a writer spends on one kind of work while taps come, such as peers' records. After a step
+     * with that work, if more of it waits, the writer does none for a while. So the work gets its share of the time and
+     * no more. Taps and urgent messages go on. Without taps there is no limit. Only the writer uses this.
      */
-    static final class CatchUpPace {
+    static final class Pace {
         private static final long TAPS_COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
         private static final int ALL = 100;
 
@@ -359,8 +373,8 @@ final class Writer implements Runnable {
         private boolean tapped;
         private boolean more;
 
-        /** @param percent the records' share of the time, 1 to 100 */
-        CatchUpPace(int percent) {
+        /** @param percent the work's share of the time, 1 to 100 */
+        Pace(int percent) {
             this.percent = percent;
         }
 
@@ -369,8 +383,8 @@ final class Writer implements Runnable {
             more = false;
         }
 
-        /** Whether this step may take records. */
-        boolean mayTakeRecords() {
+        /** Whether this step may do the work. */
+        boolean mayWork() {
             return !isResting(now);
         }
 
@@ -378,9 +392,9 @@ final class Writer implements Runnable {
             return restUntil != 0 && nanos - restUntil < 0;
         }
 
-        /** The step has taken records, or there were none. */
-        void tookRecords(boolean moreWait) {
-            more = moreWait;
+        /** The step does the work, or there is none. */
+        void worked(boolean moreWaits) {
+            more = moreWaits;
             restUntil = 0;
         }
 
@@ -389,7 +403,7 @@ final class Writer implements Runnable {
             tappedAt = now;
         }
 
-        /** Ends the step. Returns for how many nanoseconds to take no records; 0 or less for no pause. */
+        /** Ends the step. Returns for how many nanoseconds the work rests; 0 or less for no pause. */
         long stepEnds(long nanos) {
             boolean tapsCome = tapped && nanos - tappedAt < TAPS_COUNT_NANOS;
             if (more && tapsCome) {

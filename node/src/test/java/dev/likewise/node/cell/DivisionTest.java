@@ -346,6 +346,9 @@ class DivisionTest {
         awaitStep("eu-a", "none");
         awaitStep("eu-b", "none");
         assertThat(nodes.get("eu-a").cell().range()).isEqualTo(UserRange.ALL);
+        assertThat(nodes.get("eu-a").cell().map().entry("b"))
+                .as("announced, divided and given up; gateways dial it no more")
+                .contains(new CellMap.Entry("b", 3, UserRange.POSITIONS, List.of()));
         awaitCounts("p");
 
         divide("eu-a", "b");

@@ -35,6 +35,9 @@ import java.util.TreeSet;
  * are durable, so an interrupted pass begins again after a restart. It overwrites its earlier results.
  */
 final class RetiredColumns {
+    /** A tap can wait for one piece. So many rows take about a millisecond. */
+    private static final int PIECE_ROWS_MAX = 200;
+
     private final ReplicaId self;
     private final Rules rules;
     private final ShardReader store;
@@ -78,7 +81,7 @@ final class RetiredColumns {
 
     /** Does a piece of the pass. */
     void work(StepState step, int rows) {
-        if (pass != null && pass.step(step, rows)) {
+        if (pass != null && pass.step(step, Math.min(rows, PIECE_ROWS_MAX))) {
             derived.addAll(pass.targets);
             underived.removeAll(pass.targets);
             step.derived.addAll(pass.targets);

@@ -2,13 +2,13 @@ package dev.likewise.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.likewise.node.engine.Writer.CatchUpPace;
+import dev.likewise.node.engine.Writer.Pace;
 import org.junit.jupiter.api.Test;
 
-class CatchUpPaceTest {
+class PaceTest {
     private static final long MILLI = 1_000_000;
 
-    private final CatchUpPace pace = new CatchUpPace(25);
+    private final Pace pace = new Pace(25);
 
     /** A step from one moment to another, in milliseconds; how many it rests then. */
     private long step(long from, long to, boolean tap, boolean moreRecords) {
@@ -16,8 +16,8 @@ class CatchUpPaceTest {
         if (tap) {
             pace.tookTaps();
         }
-        if (pace.mayTakeRecords()) {
-            pace.tookRecords(moreRecords);
+        if (pace.mayWork()) {
+            pace.worked(moreRecords);
         }
         return pace.stepEnds(to * MILLI) / MILLI;
     }
@@ -25,7 +25,7 @@ class CatchUpPaceTest {
     @Test
     void recordsGetTheirShareWhileTapsCome() {
         assertThat(step(1_000, 1_008, true, true)).isEqualTo(24);
-        assertThat(pace.mayTakeRecords()).isFalse();
+        assertThat(pace.mayWork()).isFalse();
     }
 
     @Test
@@ -51,10 +51,10 @@ class CatchUpPaceTest {
 
     @Test
     void allOfTheTimeIsNoRest() {
-        CatchUpPace whole = new CatchUpPace(100);
+        Pace whole = new Pace(100);
         whole.stepBegins(MILLI);
         whole.tookTaps();
-        whole.tookRecords(true);
+        whole.worked(true);
 
         assertThat(whole.stepEnds(9 * MILLI)).isZero();
     }

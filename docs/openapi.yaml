@@ -2229,6 +2229,10 @@ paths:
         - {}
         - adminToken: []
       summary: An overview of the node.
+      description: >-
+        A gateway answers in another form. It has `gateway` (its name), `region`, `ready`, `reasons`, `map_version` and
+        `cells`. Each cell has `name`, `share` (of all users, 0 to 1) and `links`. Each link has `url`, `region`,
+        `node`, `up` and `trouble`.
       responses:
         "200":
           description: the node's status

@@ -18,6 +18,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -38,6 +39,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * One connection to one node: a WebSocket to its admin port, with the messages of {@code cell.proto}. A link that has
@@ -306,7 +308,11 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
                             : "the answer is " + status + " (expected: "
                                     + (status == 401
                                             ? "the token of this admin port in cell-token-file)"
-                                            : "the admin port of a node that knows gateways)"));
+                                            : "the admin port of a node that knows gateways, and https if it has TLS)"));
+        } else if ((cause instanceof DecoderException ? cause.getCause() : cause)
+                instanceof SSLHandshakeException tls) {
+            end("TLS: " + tls.getMessage()
+                    + " (expected: a certificate for this host, from an authority in cell-ca-file)");
         } else {
             end(cause.getMessage() == null ? cause.toString() : cause.getMessage());
         }

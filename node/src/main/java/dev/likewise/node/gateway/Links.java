@@ -51,6 +51,10 @@ final class Links implements AutoCloseable {
 
     private final GatewayConfig.GatewaySettings settings;
     private final long timeoutMillis;
+
+    /** A mistake in the map must not send the admin token in clear text, if the operator has chosen TLS. */
+    private final boolean onlyTls;
+
     private final CellLink.Listener listener;
     private final EventLoopGroup loops;
 
@@ -69,6 +73,8 @@ final class Links implements AutoCloseable {
     Links(GatewayConfig config, int threads, CellLink.Listener listener) throws IOException {
         this.settings = config.own();
         this.timeoutMillis = config.shared().settings().replication().linkTimeoutMillis();
+        this.onlyTls =
+                config.urlsByCell().values().stream().flatMap(List::stream).allMatch(url -> url.startsWith("https:"));
         this.listener = listener;
         handshake();
         if (settings.cellCaFile().isPresent()) {
@@ -163,6 +169,9 @@ final class Links implements AutoCloseable {
 
     private void connect(CellLink link) throws IOException {
         URL url = URI.create(link.url()).toURL();
+        if (onlyTls && !url.getProtocol().equals("https")) {
+            throw new IOException("the URL has no TLS, but each cell-url has (expected: https)");
+        }
         int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(url.getHost()), port);
         Optional<SslContext> tls = url.getProtocol().equals("https") ? Optional.of(tls()) : Optional.empty();

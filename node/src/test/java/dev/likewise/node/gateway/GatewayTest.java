@@ -9,8 +9,10 @@ import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
+import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
+import dev.likewise.node.security.TestAuthority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -321,6 +323,32 @@ class GatewayTest {
 
         Gateway ofOne = cells.gateway(cells.config("us").with("cell-url", "b=" + TestCells.adminUrl(b)));
         assertThat(count(ofOne, "p0", null).json().number("count")).isEqualTo(2);
+    }
+
+    @Test
+    void aGatewayWithTlsChecksCertificatesAndDialsNoPlainUrl() throws Exception {
+        TestAuthority authority = new TestAuthority(dir, "authority");
+        TestAuthority.Issued issued = authority.issue("spiffe://test/us,ip:127.0.0.1");
+        String ca =
+                Files.writeString(dir.resolve("ca"), authority.certificate()).toString();
+        Path cert = Files.writeString(dir.resolve("cert"), issued.certificate());
+        Path key = Files.writeString(dir.resolve("key"), issued.key());
+        Path tls = Files.writeString(dir.resolve("tls"), "admin-tls-cert-file=" + cert + "\nadmin-tls-key-file=" + key);
+        Node node = cells.cell("a", config -> config.with("config", tls.toString()), "us")
+                .get("us");
+        GatewayConfig config = cells.config("us")
+                .with("cell-url", "a=" + TestCells.adminUrl(node).replace("http", "https"));
+        Gateway distrustful = cells.start(config);
+        Gateway gateway = cells.gateway(config.with("cell-ca-file", ca));
+        assertThat(like(gateway, "p", "ann").status()).isEqualTo(201);
+
+        node.cell().change(gateway.map().with("b", UserRange.POSITIONS, List.of("http://127.0.0.1:1")));
+
+        await().atMost(LIMIT).untilAsserted(() -> {
+            assertThat(distrustful.view().notReady().orElse("")).contains("cell-ca-file");
+            assertThat(gateway.cells().links().trouble("http://127.0.0.1:1").orElse(""))
+                    .contains("has no TLS");
+        });
     }
 
     @Test

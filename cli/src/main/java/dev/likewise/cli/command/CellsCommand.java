@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cells",
         description = "Shows which cell has which users, and where its nodes are, as one node knows it.",
-        footer = {"", "Examples:", "  likewise cells", "  likewise cells --json --admin http://127.0.0.1:7081"})
+        footer = {"", "Examples:", "  likewise cells --admin a-eu:7080", "  likewise cells --json --admin a-eu:7080"})
 public final class CellsCommand extends ClientCommand {
     private CellsCommand(Shell shell) {
         super(shell);

@@ -127,7 +127,8 @@ public abstract class ClientCommand extends BaseCommand {
         return admins().stream().map(url -> adminClient(url, !isAdminGiven())).toList();
     }
 
-    private AdminClient adminClient(URI url, boolean assumed) {
+    /** @param assumed whether the URL is a default, and not the user's word */
+    AdminClient adminClient(URI url, boolean assumed) {
         // Never send a user's token to an admin port.
         Who who = new Who(Optional.empty(), adminToken(), Optional.empty());
         AdminClient node = new AdminClient(url, assumed, who, trust(), callTimeout(), output()::detail);

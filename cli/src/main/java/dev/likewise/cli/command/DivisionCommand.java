@@ -1,15 +1,20 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.crdt.CellMap;
 import dev.likewise.node.api.CellStatus;
 import dev.likewise.node.api.Divisions.Progress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +56,8 @@ abstract class DivisionCommand extends ClientCommand {
         if (last.runs()) {
             output.result(
                     Map.of("outcome", "running", "division", last),
-                    "the division has not ended yet, and goes on by itself; see 'likewise cells division'");
+                    (divided ? "the division" : "giving up")
+                            + " has not ended yet, and goes on by itself; see 'likewise cells division'");
             return ExitCode.NO;
         }
         CellStatus cells = node.cells().orElseThrow().value();
@@ -99,6 +105,12 @@ abstract class DivisionCommand extends ClientCommand {
                 description = "The admin port of each new node, as gateways reach it.")
         List<String> cellUrls;
 
+        @Option(
+                names = "--no-check",
+                description = "Do not ask each URL whether it is a node of the new cell. Use this if only the gateways"
+                        + " reach the URLs. A wrong URL then locks the moved users out.")
+        boolean noCheck;
+
         @Mixin
         Confirmation confirmation;
 
@@ -113,16 +125,65 @@ abstract class DivisionCommand extends ClientCommand {
                     .orElseThrow(() -> Failure.usage(
                             "this cluster has no map of cells: start a gateway, and send all clients through it"))
                     .value();
-            String words = "would give half of the users of this node's cell (" + cells.range() + ") to cell " + into
-                    + ", for good; gateways must reach it at " + String.join(" ", cellUrls);
+            boolean hasBegun = !cells.map().rangeOf(into).isEmpty();
+            if (hasBegun) {
+                requireSameUrls(cells.map().entry(into).orElseThrow());
+            } else {
+                checkUrls(node);
+            }
+            String words = hasBegun
+                    ? "would change nothing: cell " + into + " has its users already"
+                    : "would give half of the users of this node's cell (" + cells.range() + ") to cell " + into
+                            + ", for good; gateways must reach it at " + String.join(" ", cellUrls);
             if (confirmation.isDryRun()) {
                 output.result(Map.of("into", into, "dry_run", true), words);
                 return ExitCode.OK;
             }
-            if (!cells.dividing()) {
-                confirmation.require(shell, words, into, "nothing is divided");
+            if (hasBegun) {
+                return watch(node, output, node.division(), into, true);
             }
+            confirmation.require(shell, words, into, "nothing is divided");
             return watch(node, output, node.divide(into, cellUrls), into, true);
+        }
+
+        private void requireSameUrls(CellMap.Entry known) {
+            if (!Set.copyOf(known.urls()).equals(Set.copyOf(cellUrls))) {
+                throw Failure.refused("cell " + into + " has users already, at " + String.join(" ", known.urls())
+                        + ": see 'likewise cells'; 'likewise cells urls' corrects the URLs");
+            }
+        }
+
+        /** The halves are apart within seconds. After that, a wrong URL locks half of the users out. */
+        private void checkUrls(AdminClient old) {
+            CellMap.Entry entry;
+            try {
+                entry = new CellMap.Entry(into, 1, 0, cellUrls);
+            } catch (IllegalArgumentException e) {
+                throw Failure.usage(e.getMessage());
+            }
+            for (String url : noCheck ? List.<String>of() : entry.urls()) {
+                troubleOf(url, old).ifPresent(trouble -> {
+                    throw Failure.refused("--cell-url " + url + ": " + trouble + " (expected: the admin port of a node"
+                            + " that has joined with --cell " + into + "). Give --no-check if only gateways reach it");
+                });
+            }
+        }
+
+        private Optional<String> troubleOf(String url, AdminClient old) {
+            if (url.startsWith("http:") && old.url().toString().startsWith("https:")) {
+                return Optional.of("it has no TLS, but --admin has");
+            }
+            try {
+                Optional<String> cell = adminClient(URI.create(url), false)
+                        .cells()
+                        .map(answer -> answer.value().cell());
+                return cell.equals(Optional.of(into))
+                        ? Optional.empty()
+                        : Optional.of(cell.map(other -> "this node is in cell " + other)
+                                .orElse("it is in no cell"));
+            } catch (Unreachable e) {
+                return Optional.of(e.reason());
+            }
         }
     }
 

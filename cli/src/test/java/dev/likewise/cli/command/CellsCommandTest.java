@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,27 +67,24 @@ class CellsCommandTest {
         return Files.write(dir.resolve("likes.csv"), lines).toString();
     }
 
+    private CommandRun divide(String urls, String... more) {
+        String line = "cells divide --into c --yes --timeout 10h --admin " + admin(a) + " --cell-url " + urls;
+        return CommandRun.withNodes(
+                Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new));
+    }
+
     @Test
     void aCellDividesAfterTheFirstTryIsGivenUp() throws IOException {
         succeeds("import", likes(), "--admin", admin(a));
         long ofA = TestCluster.count(a, "p");
-        String[] divide = {
-            "cells",
-            "divide",
-            "--into",
-            "c",
-            "--cell-url",
-            "http://c:7080",
-            "--admin",
-            admin(a),
-            "--yes",
-            "--timeout",
-            "10h"
-        };
-        assertThat(CommandRun.withNodes(divide).err()).contains("cell c has no node in eu");
+        assertThat(divide("http://c:7080", "--no-check").err()).contains("cell c has no node in eu");
         Node c = first.start(first.config("eu", "eu-c").with("cell", "c"));
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> a.cell().map().equals(c.cell().map()));
+        assertThat(divide("ftp://c", "--dry-run").exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(divide("http://127.0.0.1:1").err()).contains("--cell-url http://127.0.0.1:1", "--no-check");
+        assertThat(divide(admin(c) + "," + admin(a)).err()).contains("this node is in cell a");
+        assertThat(a.cell().map().entry("c")).isEmpty();
         c.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
         a.cell().change(a.cell().map().with("c", a.cell().range().middle(), List.of()));
         await().atMost(Duration.ofSeconds(60))
@@ -101,7 +99,9 @@ class CellsCommandTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> !a.cell().isDividing());
 
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(succeeds(divide).out()).contains("cell c has 40000000-7fffffff"));
+                .untilAsserted(() -> assertThat(divide(admin(c)).out()).contains("cell c has 40000000-7fffffff"));
+        assertThat(divide(admin(c)).exitCode()).as("the same order again").isZero();
+        assertThat(divide("http://c:7080").err()).contains("cell c has users already, at " + admin(c));
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> TestCluster.count(a, "p") + TestCluster.count(c, "p") == ofA);
         assertThat(TestCluster.count(a, "p")).isLessThan(ofA);

@@ -151,7 +151,8 @@ final class NodeInstance implements AutoCloseable {
         founder = new LoneFounder(self, engine.members(), !joining, engine::views);
         LocalNode local = new LocalNode(self, engine::members, engine::views);
         links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox());
-        division = new Division(cell, engine, links, clock, this::recoversTaps);
+        division = new Division(
+                cell, engine, links, clock, config.settings().engine().divisionPercent(), this::recoversTaps);
         tapRecovery = new TapRecovery(home, engine, division::handsOver);
         siblings = new SiblingLinks(
                 config.siblings(),

@@ -61,8 +61,6 @@ public final class Division implements Divisions, AutoCloseable {
     /** How long the map has the new cell's URLs before that cell gets users. Gateways dial meanwhile, so no tap waits. */
     private static final long DIAL_MILLIS = 1_000;
 
-    /** How long the dropping works in one look. Users' taps share the writers and the links with it. */
-    private static final long DROP_MILLIS = 20;
     /** How often a member that drops tells the others that it still comes further. */
     private static final long TELL_MILLIS = 5_000;
 
@@ -108,6 +106,10 @@ public final class Division implements Divisions, AutoCloseable {
     private final PeerLinks links;
     private final SystemClock clock;
     private final BooleanSupplier recoversTaps;
+
+    /** How long the dropping works in one look. Users' taps share the writers and the links with it. */
+    private final long dropMillis;
+
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "likewise-dividing"));
     private volatile Progress progress = Progress.NONE;
@@ -118,12 +120,22 @@ public final class Division implements Divisions, AutoCloseable {
     private int lastNotes;
     private long movedAt;
 
-    /** @param recoversTaps whether this node still takes the taps of a former life again */
-    public Division(LocalCell cell, Engine engine, PeerLinks links, SystemClock clock, BooleanSupplier recoversTaps) {
+    /**
+     * @param percent the dropping's share of the time, 1 to 99
+     * @param recoversTaps whether this node still takes the taps of a former life again
+     */
+    public Division(
+            LocalCell cell,
+            Engine engine,
+            PeerLinks links,
+            SystemClock clock,
+            int percent,
+            BooleanSupplier recoversTaps) {
         this.cell = cell;
         this.engine = engine;
         this.links = links;
         this.clock = clock;
+        this.dropMillis = LOOK_MILLIS * percent / (100 - percent);
         this.recoversTaps = recoversTaps;
     }
 
@@ -223,7 +235,7 @@ public final class Division implements Divisions, AutoCloseable {
             require(halves.into().equals(into), "the cell divides into " + halves.into() + "; wait for the end");
             return false;
         }
-        require(stored.map().rangeOf(into).isEmpty(), "cell " + into + " has users already; choose a new name");
+        require(stored.map().rangeOf(into).isEmpty(), "cell " + into + " has users already; see 'likewise cells'");
         requireNewNodes(stored.holder(), into);
         return true;
     }
@@ -233,10 +245,8 @@ public final class Division implements Divisions, AutoCloseable {
         Set<String> regions = new TreeSet<>();
         List<ReplicaId> fresh = new ArrayList<>();
         for (ReplicaId member : members.active()) {
-            String of = members.get(member).cell();
-            require(of.equals(from) || of.equals(into), third(member, of));
             regions.add(member.region());
-            if (of.equals(into)) {
+            if (members.get(member).cell().equals(into)) {
                 require(Note.of(body(Notes.keyOf(member))).isPresent(), member + " has not joined yet; wait for it");
                 fresh.add(member);
             }
@@ -246,6 +256,10 @@ public final class Division implements Divisions, AutoCloseable {
                 regions.isEmpty(),
                 "cell " + into + " has no node in " + String.join(", ", regions) + "; start one in each region with"
                         + " --cell " + into + " and a --peer of cell " + from);
+        for (ReplicaId member : members.active()) {
+            String of = members.get(member).cell();
+            require(of.equals(from) || of.equals(into), third(member, of));
+        }
         List<String> linked = links.status().stream()
                 .filter(PeerStatus::isUp)
                 .map(PeerStatus::replica)
@@ -511,7 +525,7 @@ public final class Division implements Divisions, AutoCloseable {
         /** Drops for a while, unless users' taps wait. Returns whether the pass has ended. */
         boolean work(UserRange own, Notes notes) throws InterruptedException {
             int shards = engine.views().size();
-            long until = clock.ticks() + DROP_MILLIS;
+            long until = clock.ticks() + dropMillis;
             while (shard < shards && clock.ticks() < until && !engine.isBusy()) {
                 List<KeyedRegister> page = engine.reads().registersOf(shard, after, PAGE);
                 DatedTaps.drop(engine.pastFence(), foreign(page, own));

@@ -442,6 +442,14 @@ public record Settings(
             @Setting(name = "catch-up-percent", value = "30", range = "1 to 100", fixed = true)
             int catchUpPercent,
 
+            @Setting(
+                    name = "division-percent",
+                    value = "15",
+                    range = "1 to 90",
+                    help = "The share of the time in which a node that divides drops the other half's likes. More"
+                            + " ends a division sooner, and makes taps slower meanwhile.")
+            int divisionPercent,
+
             @Setting(name = "sync-backlog", value = "16", range = "1 to 1024", fixed = true)
             int syncBacklogSteps,
 

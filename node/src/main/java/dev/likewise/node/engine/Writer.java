@@ -36,12 +36,6 @@ final class Writer implements Runnable {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * The share of a writer's time that long work gets while the cell divides and taps come. After the cut each node
-     * reads all its registers, to derive columns. No count depends on that work, so it must not delay taps.
-     */
-    private static final int DIVIDING_PERCENT = 5;
-
-    /**
      * What all writers of a node share. All of it is safe for all threads.
      *
      * @param recovery has the current generation and the durable member table
@@ -68,7 +62,12 @@ final class Writer implements Runnable {
     private final Semaphore backlog;
     private final TickSchedule ticks;
     private final Pace records;
-    private final Pace longWork = new Pace(DIVIDING_PERCENT);
+
+    /**
+     * Paces long work while the cell divides. After the cut each node reads all its registers, to derive columns. No
+     * count depends on that work, so it must not delay taps.
+     */
+    private final Pace longWork;
 
     /** The generation of the driver's replicas. The writer makes no step in another one. */
     private Generation loaded;
@@ -91,6 +90,8 @@ final class Writer implements Runnable {
         this.ticks = new TickSchedule(
                 context.settings().tickMillis(), context.clock().ticks());
         this.records = new Pace(context.settings().catchUpPercent());
+        // Deriving only reads, so it keeps up with the dropping in a third of the time.
+        this.longWork = new Pace(Math.max(1, context.settings().divisionPercent() / 3));
     }
 
     /** See {@link Mailbox#reserveTap}. */

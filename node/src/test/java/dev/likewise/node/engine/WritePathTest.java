@@ -40,7 +40,7 @@ class WritePathTest {
 
     @Test
     void tapsThatComeTogetherShareOneCommitAsFarAsThereIsRoom() throws Exception {
-        EngineSettings oneTapAStep = new EngineSettings(1, 50, 1, 100, 1 << 20, 100, 2, 1_000, 1 << 20, 10);
+        EngineSettings oneTapAStep = new EngineSettings(1, 50, 1, 100, 1 << 20, 100, 15, 2, 1_000, 1 << 20, 10);
         try (EngineFixture node = EngineFixture.running(oneTapAStep)) {
             List<TestTap> taps = Stream.generate(TestTap::new).limit(60).toList();
             int taken = node.engine.submit(IntStream.range(0, 60)
@@ -58,7 +58,7 @@ class WritePathTest {
 
     @Test
     void manyTapsShareFewSyncs() throws Exception {
-        EngineSettings roomy = new EngineSettings(1, 10_000, 10_000, 100, 1 << 20, 100, 2, 1_000, 1 << 20, 10);
+        EngineSettings roomy = new EngineSettings(1, 10_000, 10_000, 100, 1 << 20, 100, 15, 2, 1_000, 1 << 20, 10);
         try (EngineFixture node = EngineFixture.running(roomy)) {
             node.disk.holdSyncs();
             List<TestTap> taps = node.likes("p1", 2_000);
@@ -175,7 +175,7 @@ class WritePathTest {
 
     @Test
     void idleShardsAreToldThatTimePassesAllInOneWriteAWriter() throws Exception {
-        EngineSettings two = new EngineSettings(2, 100, 50, 100, 1 << 20, 100, 2, 100, 1 << 20, 10);
+        EngineSettings two = new EngineSettings(2, 100, 50, 100, 1 << 20, 100, 15, 2, 100, 1 << 20, 10);
         try (EngineFixture node = new EngineFixture(two, new ShardPlacement(64, 1), EngineFixture.replicas())) {
             node.start();
             await().until(() -> node.engine.views().stream()
@@ -188,7 +188,7 @@ class WritePathTest {
     @Test
     void aPostSpreadOverShardsIsTheSumOfThem() throws Exception {
         ShardPlacement spread = new ShardPlacement(8, 4);
-        EngineSettings two = new EngineSettings(2, 1_000, 50, 100, 1 << 20, 100, 2, 1_000, 1 << 20, 10);
+        EngineSettings two = new EngineSettings(2, 1_000, 50, 100, 1 << 20, 100, 15, 2, 1_000, 1 << 20, 10);
         try (EngineFixture node = new EngineFixture(two, spread, EngineFixture.replicas())) {
             node.start();
             EngineFixture.answered(node.likes("p1", 100));

@@ -184,44 +184,53 @@ public final class Division implements Divisions, AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    private CompletionStage<Progress> onThread(Order order) {
+    private CompletionStage<Progress> onThread(long delayMillis, Order order) {
         CompletableFuture<Progress> answer = new CompletableFuture<>();
         try {
-            thread.execute(() -> {
-                try {
-                    engine.refusal().ifPresent(why -> {
-                        throw new NotWrittenException(why);
-                    });
-                    order.run();
-                    look();
-                    answer.complete(progress);
-                } catch (InterruptedException | StoreException e) {
-                    answer.completeExceptionally(new NotWrittenException("the node stops, or its store fails"));
-                } catch (RuntimeException e) {
-                    answer.completeExceptionally(e);
-                }
-            });
+            thread.schedule(() -> run(order, answer), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             answer.completeExceptionally(new NotWrittenException("the node stops"));
         }
         return answer;
     }
 
+    private void run(Order order, CompletableFuture<Progress> answer) {
+        try {
+            engine.refusal().ifPresent(why -> {
+                throw new NotWrittenException(why);
+            });
+            order.run();
+            look();
+            answer.complete(progress);
+        } catch (InterruptedException | StoreException e) {
+            answer.completeExceptionally(new NotWrittenException("the node stops, or its store fails"));
+        } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+        }
+    }
+
     @Override
     public CompletionStage<Progress> divide(String into, List<String> urls) {
-        return onThread(() -> {
-            // Version 1 loses to each other entry. A later one without users would give up another operator's division.
-            CellMap announced = CellMap.of(List.of(new CellMap.Entry(into, 1, UserRange.POSITIONS, urls)));
-            if (mayBegin(into) && cell.map().entry(into).isEmpty()) {
-                cell.change(announced);
-                Thread.sleep(DIAL_MILLIS);
-            }
-            StoredMap stored = cell.stored();
-            if (mayBegin(into)) {
-                LOG.info("an operator divides cell {}: {} gets the upper half", stored.holder(), into);
-                cell.change(stored.map().with(into, stored.held().middle(), urls));
-            }
-        });
+        return onThread(0, () -> announce(into, urls))
+                .thenCompose(now -> now.runs()
+                        ? CompletableFuture.completedFuture(now)
+                        : onThread(DIAL_MILLIS, () -> begin(into, urls)));
+    }
+
+    private void announce(String into, List<String> urls) {
+        // Version 1 loses to each other entry. A later one without users would give up another operator's division.
+        CellMap announced = CellMap.of(List.of(new CellMap.Entry(into, 1, UserRange.POSITIONS, urls)));
+        if (mayBegin(into) && cell.map().entry(into).isEmpty()) {
+            cell.change(announced);
+        }
+    }
+
+    private void begin(String into, List<String> urls) {
+        StoredMap stored = cell.stored();
+        if (mayBegin(into)) {
+            LOG.info("an operator divides cell {}: {} gets the upper half", stored.holder(), into);
+            cell.change(stored.map().with(into, stored.held().middle(), urls));
+        }
     }
 
     /** Returns false if this division runs already, and throws if it cannot begin. */
@@ -281,7 +290,7 @@ public final class Division implements Divisions, AutoCloseable {
 
     @Override
     public CompletionStage<Progress> giveUp() {
-        return onThread(() -> {
+        return onThread(0, () -> {
             Halves halves = halves();
             require(halves.runs(), "no division runs");
             require(!halves.range().isEmpty(), "this node is in neither half; ask another node");

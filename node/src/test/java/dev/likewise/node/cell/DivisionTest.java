@@ -360,7 +360,7 @@ class DivisionTest {
                 .with("peer", "127.0.0.1:" + nodes.get("eu-b").gossipAddress().getPort()));
         nodes.put("eu-c", third);
         divide("eu-b", "c");
-        await().until(() -> third.cell().map().entry("c").isPresent());
+        await().until(() -> !third.cell().map().rangeOf("c").isEmpty());
         awaitApart("p");
         assertThat(third.cell().held()).isEqualTo(new UserRange(UserRange.POSITIONS / 4 * 3, UserRange.POSITIONS));
     }

@@ -12,6 +12,7 @@ import dev.likewise.node.http.server.Responder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Dividing a cell. An order is answered when it is durable, and the division goes on by itself. */
@@ -51,6 +52,9 @@ record DivisionRoutes(Divisions divisions) {
     }
 
     private static ProblemException problem(Throwable failure) {
+        if (failure instanceof CompletionException) {
+            return problem(failure.getCause());
+        }
         if (failure instanceof NotWrittenException) {
             return new ProblemException(ProblemType.NOT_WRITABLE, failure.getMessage()).retryAfter(RETRY_SECONDS);
         }

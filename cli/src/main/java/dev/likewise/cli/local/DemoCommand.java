@@ -29,9 +29,9 @@ import picocli.CommandLine.Command;
 /** {@code likewise demo}. */
 @Command(
         name = "demo",
-        description = "Runs three regions in this process for twenty seconds: a network cut, double taps on both"
-                + " sides, and a heal. Checks the counts against the acknowledged taps. Exit code 0 if all"
-                + " regions are right, else 1.",
+        description = "Runs three regions in this process for twenty seconds: a network partition, conflicting likes"
+                + " on both sides, and convergence. Checks the counts against the acknowledged taps, and exits with"
+                + " status 1 if any region is wrong.",
         footer = {"", "Examples:", "  likewise demo", "  likewise demo --json"})
 public final class DemoCommand extends BaseCommand {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
@@ -80,7 +80,7 @@ public final class DemoCommand extends BaseCommand {
         private final DemoHistory history = new DemoHistory();
 
         /**
-         * @param nodes three nodes; the demo cuts off the second
+         * @param nodes three nodes; the demo isolates the second
          * @param start when the demo began, in {@link Time#nanos}
          */
         DemoPlay(List<LocalNode> nodes, Output output, Time time, long start) {
@@ -94,7 +94,7 @@ public final class DemoCommand extends BaseCommand {
         }
 
         DemoVerdict play() {
-            say("1. Three regions, one post: 60 people like it, each in their own region; a few tap twice.");
+            say("1. Three regions, one post: 60 users like it in their own region, and a few of them tap twice.");
             for (int i = 0; i < 60; i++) {
                 tap(i % 3, person(i), true);
                 if (i % 10 == 0) {
@@ -104,14 +104,13 @@ public final class DemoCommand extends BaseCommand {
             awaitAgreement();
             show();
 
-            String cutOff = nodes.get(1).region();
-            say("2. " + cutOff + " is cut off from the others.");
+            String isolated = nodes.get(1).region();
+            say("2. A network partition isolates " + isolated + ".");
             links(true);
             show();
 
-            say("3. Both sides go on. 20 people whose first try seemed to hang tap again"
-                    + " on the other side of the cut,");
-            say("   10 take their like back on both sides, 10 like here and change their minds there.");
+            say("3. Both sides keep accepting writes. 20 users retry their like on the other side,");
+            say("   10 unlike on both sides, and 10 like on both sides and then unlike on one.");
             for (int i = 100; i < 120; i++) {
                 tap(0, person(i), true);
                 tap(1, person(i), true);
@@ -127,7 +126,7 @@ public final class DemoCommand extends BaseCommand {
             }
             show();
 
-            say("4. The cut heals.");
+            say("4. The partition heals.");
             links(false);
             Duration took = awaitAgreement();
             say("   " + Text.seconds(took) + " later:");
@@ -310,11 +309,11 @@ public final class DemoCommand extends BaseCommand {
         }
 
         void print(Output output) {
-            Table table = new Table("WHO", "LIKES", "");
-            table.row("the ledger of " + taps + " acknowledged taps", expected, "people, each by their last tap");
+            Table table = new Table("SOURCE", "LIKES", "");
+            table.row(taps + " acknowledged taps", expected, "distinct likers");
             counts.forEach(
-                    (region, count) -> table.row(region + " says", count, count == expected ? "right" : off(count)));
-            table.row("a plain PN counter would say", plain, plain == expected ? "right" : off(plain) + ", for ever");
+                    (region, count) -> table.row("region " + region, count, count == expected ? "exact" : off(count)));
+            table.row("a plain PN-counter", plain, plain == expected ? "exact" : off(plain) + ", permanently");
             output.line("");
             output.table(table);
             output.line("");
@@ -322,14 +321,14 @@ public final class DemoCommand extends BaseCommand {
             output.verdict(
                     isRight(),
                     isRight()
-                            ? "right: every region counts exactly the people who like it, " + Text.seconds(healTime)
-                                    + " after the heal"
-                            : "wrong: a region's count or " + Text.count(wrong, "member")
-                                    + " does not match the acknowledged taps");
+                            ? "All regions converged to the exact count " + Text.seconds(healTime)
+                                    + " after the partition healed."
+                            : "The regions do not match the acknowledged taps: see the counts above. The state is wrong for "
+                                    + Text.count(wrong, "user") + ".");
         }
 
         private String off(long count) {
-            return "wrong by " + (count > expected ? "+" : "\u2212") + Math.abs(count - expected);
+            return "off by " + (count > expected ? "+" : "\u2212") + Math.abs(count - expected);
         }
     }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class DemoCommandTest {
     @Test
     void allRegionsEndRightWhereAPlainCounterWouldNot() {
@@ -15,10 +17,10 @@ class DemoCommandTest {
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
         assertThat(run.lines())
                 .contains(
-                        "the ledger of 156 acknowledged taps     70  people, each by their last tap",
-                        "eu says                                 70  right",
-                        "a plain PN counter would say            90  wrong by +20, for ever");
-        assertThat(run.out()).contains("right: every region counts exactly the people who like it");
+                        "156 acknowledged taps     70  distinct likers",
+                        "region eu                 70  exact",
+                        "a plain PN-counter        90  off by +20, permanently");
+        assertThat(run.out()).contains("All regions converged to the exact count");
     }
 
     @Test

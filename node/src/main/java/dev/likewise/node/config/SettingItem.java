@@ -36,6 +36,14 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
     /** Defaults that depend on the machine. */
     private static final Map<String, Long> OF_MACHINE = ofMachine();
 
+    /** Reflection parses the annotations again on each call. */
+    private static final ClassValue<List<SettingItem>> OF_RECORD = new ClassValue<>() {
+        @Override
+        protected List<SettingItem> computeValue(Class<?> part) {
+            return Stream.of(part.getRecordComponents()).map(SettingItem::of).toList();
+        }
+    };
+
     private record Unit(String name, long factor) {}
 
     private static Map<String, Long> ofMachine() {
@@ -56,7 +64,7 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
 
     /** The settings of a record, in the order of its components. */
     static List<SettingItem> of(Class<? extends Record> part) {
-        return Stream.of(part.getRecordComponents()).map(SettingItem::of).toList();
+        return OF_RECORD.get(part);
     }
 
     private static SettingItem of(RecordComponent component) {

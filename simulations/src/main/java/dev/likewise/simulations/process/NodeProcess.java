@@ -1,6 +1,7 @@
 package dev.likewise.simulations.process;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -8,8 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
@@ -18,8 +19,11 @@ public final class NodeProcess implements AutoCloseable {
     private static final int PORT_LEAST = 20_000;
     private static final int PORT_LIMIT = 30_000;
     private static final int TRIES = 100;
-    /** A port looks free until its node starts. So no port is given twice. */
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+    /**
+     * A TCP port looks free while its node is down. Holding the UDP port of the same number reserves it against this and
+     * every other process that calls {@link #freePort}.
+     */
+    private static final Queue<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
 
     private final Path home;
     private final Path data;
@@ -81,9 +85,8 @@ public final class NodeProcess implements AutoCloseable {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(PORT_LEAST, PORT_LIMIT);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(host))) {
-                if (GIVEN.add(port)) {
-                    return socket.getLocalPort();
-                }
+                RESERVATIONS.add(new DatagramSocket(port, socket.getInetAddress()));
+                return port;
             } catch (IOException taken) {
                 // Try another port.
             }

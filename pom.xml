@@ -8,7 +8,7 @@
   <packaging>pom</packaging>
 
   <name>Likewise</name>
-  <description>A like counter for several regions that stays exact through cuts.</description>
+  <description>An active-active, multi-region like counter built on delta-state CRDTs.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -18,6 +18,7 @@
 
   <!-- Dependencies point one way: crdt <- replication <- node <- cli; simulations beside them. -->
   <modules>
+    <module>testkit</module>
     <module>crdt</module>
     <module>replication</module>
     <module>node</module>
@@ -71,13 +72,15 @@
     <test.heap>1g</test.heap>
     <test.args/>
     <test.jdk.args/>
-    <!-- All tests run, except those that have a profile: `privileged`, `containers`, `judges`. -->
+    <test.forks>2</test.forks>
+    <!-- JUnit tag expressions. The profiles at the end select other tiers; see docs/testing.md. -->
     <test.groups/>
+    <test.excluded.groups>slow</test.excluded.groups>
+    <test.reports>surefire-reports</test.reports>
+    <!-- Whether to omit the two lines for each test class. Failures and totals are always printed. -->
+    <test.quiet>true</test.quiet>
     <!-- The image that container tests run. -->
     <image>likewise</image>
-    <!-- A rolling upgrade starts from this image: that of the previous tag, if there is one. -->
-    <image.previous/>
-    <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
     <!-- Recorded like traces. If the folder is missing, tests that replay them are skipped with a message. -->
     <traces>${maven.multiModuleProjectDirectory}/../shared/traces</traces>
 
@@ -85,7 +88,7 @@
     <lint.newer/>
     <werror.arg>-Werror</werror.arg>
     <!--
-      Error Prone's own defaults, warnings being errors, without these:
+      Used by the profile `full`. Error Prone's defaults apply, with warnings as errors, except:
       FutureReturnValueIgnored  every Netty write returns a future that the pipeline looks after
       MissingSummary            a one-line Javadoc may be only an @return or @param
       StringSplitter            its remedy is Guava, which is not a dependency
@@ -157,6 +160,12 @@
         <groupId>dev.likewise</groupId>
         <artifactId>likewise-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.likewise</groupId>
+        <artifactId>likewise-testkit</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
 
       <dependency>
@@ -399,19 +408,9 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${errorprone.args}</arg>
               <arg>-Xlint:all,-processing${lint.newer}</arg>
               <arg>${werror.arg}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -419,8 +418,16 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>1</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
+            <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
+            <!-- Logs go to CLASS-output.txt in that directory. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
+            <!-- Lets -Dtest=NAME work from the root, where most modules have no such test. -->
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Xmx${test.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.tier} ${test.args} ${test.jdk.args}</argLine>
             <groups>${test.groups}</groups>
@@ -429,7 +436,7 @@
               <traces>${traces}</traces>
               <likewise.root>${maven.multiModuleProjectDirectory}</likewise.root>
               <likewise.image>${image}</likewise.image>
-              <likewise.image.previous>${image.previous}</likewise.image.previous>
+              <test.fork>$${surefire.forkNumber}</test.fork>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -452,6 +459,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <configuration>
+            <silent>true</silent>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -544,27 +554,11 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!--
-      Builds only the jars, for the launcher: no tests, no checks. The compiler stays strict, because the next full
-      build would not compile these classes again.
-    -->
+    <!-- Builds only the jars, for the launcher. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -575,22 +569,107 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
+    </profile>
+    <!-- A test that is selected with -Dtest=NAME runs even if it is slow. -->
+    <profile>
+      <id>selected</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
+        <test.quiet>false</test.quiet>
+      </properties>
+    </profile>
+    <!-- Adds the slow tests, Error Prone and the format check. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.excluded.groups>privileged | containers | judges</test.excluded.groups>
+        <test.quiet>false</test.quiet>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Otherwise Error Prone would not see the classes that a default build has already compiled. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${errorprone.args}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <sim.seeds>500</sim.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Only the tests that need a container engine, and the image: -Dimage=likewise. -->
     <profile>
       <id>containers</id>
-      <activation>
-        <property>
-          <name>containers</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
         <test.groups>containers</test.groups>
         <test.excluded.groups/>
+        <test.quiet>false</test.quiet>
       </properties>
       <build>
         <pluginManagement>
@@ -615,29 +694,19 @@
     <!-- Only the tests that need root. -->
     <profile>
       <id>privileged</id>
-      <activation>
-        <property>
-          <name>privileged</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
         <test.groups>privileged</test.groups>
         <test.excluded.groups/>
+        <test.quiet>false</test.quiet>
       </properties>
     </profile>
     <!-- Only the third-party test suites. They are downloaded (110 MB) into node/target/judges. -->
     <profile>
       <id>judges</id>
-      <activation>
-        <property>
-          <name>judges</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
         <test.groups>judges</test.groups>
         <test.excluded.groups/>
+        <test.quiet>false</test.quiet>
       </properties>
     </profile>
     <!-- Turns off warnings about Javadoc and constructors that JDK 17 does not have. JDK 17 sets the rules. -->

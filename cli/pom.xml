@@ -89,9 +89,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testkit</artifactId>
     </dependency>
   </dependencies>
 

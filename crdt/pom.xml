@@ -17,6 +17,13 @@
     <maven.test.skip>false</maven.test.skip>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testkit</artifactId>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
       <!--

@@ -27,6 +27,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testkit</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

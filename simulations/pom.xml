@@ -66,6 +66,11 @@
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Runs regions in containers. They are found and removed even if a test is killed. -->
     <dependency>
       <groupId>org.testcontainers</groupId>
@@ -77,6 +82,10 @@
       <artifactId>likewise-crdt</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.likewise</groupId>
+      <artifactId>likewise-testkit</artifactId>
     </dependency>
   </dependencies>
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.testkit.Slow;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
@@ -43,6 +44,7 @@ class HelpTest {
 
     @ParameterizedTest
     @MethodSource("examples")
+    @Slow
     void eachExampleIsUnderstood(String example) {
         String[] arguments = example.substring(EXAMPLE.length()).trim().split(" +");
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.health.Alert;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +21,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alerts: that they fire when they should is tried by Prometheus itself; the rest here. */
-@Timeout(120)
+@Slow
 class AlertsTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final Path RULES = ROOT.resolve("docker/prometheus/rules/likewise.yml");
@@ -124,7 +124,7 @@ class AlertsTest {
 
     @Test
     void prometheusTakesThemAndTheyFireWhenTheyShould() throws Exception {
-        Promtool promtool = Promtool.orSkip("alerts fire");
+        Promtool promtool = new Promtool();
         assertThat(promtool.complaints(
                         dir, "", "check", "rules", RULES.toAbsolutePath().toString()))
                 .isEmpty();

@@ -9,6 +9,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that keep next to nothing of their logs: whoever was away catches up by snapshot. */
+@Slow
 class CatchUpTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -10,6 +10,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.DatedTaps;
@@ -25,6 +26,7 @@ import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.testkit.Slow;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /** Real nodes that are a cell: what they keep of the map, and whose writes they take. */
+@Slow
 class CellTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> URLS = List.of("http://127.0.0.1:1");
@@ -387,7 +390,10 @@ class CellTest {
 
             @Override
             public void changed(RegisterKey key, boolean present) {
-                told.add(key);
+                // The node also writes its phase markers, at any time.
+                if (key.subject().relation() == Relation.LIKE) {
+                    told.add(key);
+                }
             }
 
             @Override

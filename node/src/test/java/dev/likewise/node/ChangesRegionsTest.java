@@ -9,6 +9,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,11 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /v1/changes} and {@code /v1/export} with real nodes. */
-@Timeout(180)
+@Slow
 class ChangesRegionsTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
 

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -17,12 +18,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pages of another origin with a like button, in a browser, against two regions. */
-@Timeout(180)
+@Slow
 class ClientPageTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs", "clients.md");

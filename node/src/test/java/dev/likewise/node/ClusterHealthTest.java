@@ -15,19 +15,19 @@ import dev.likewise.node.api.Health.Trouble;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.TestAuthority;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Real nodes get into trouble, and the operator asks another node. */
-@Timeout(180)
+@Slow
 class ClusterHealthTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Slow;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node that joins its region, comes back to it, or leaves it. */
+@Slow
 class ComingAndLeavingTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +17,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard: every panel can be read by Prometheus and asks for what a node shows. */
-@Timeout(120)
+@Slow
 class DashboardTest {
     private static final Path DASHBOARD =
             Path.of(System.getProperty("likewise.root", ".."), "docker/grafana/dashboards/likewise.json");
@@ -63,7 +63,7 @@ class DashboardTest {
 
     @Test
     void prometheusCanReadEveryExpression() throws Exception {
-        Promtool promtool = Promtool.orSkip("the dashboard's expressions can be read");
+        Promtool promtool = new Promtool();
         ObjectMapper yaml = new YAMLMapper();
         ObjectNode file = yaml.createObjectNode();
         ArrayNode rules =

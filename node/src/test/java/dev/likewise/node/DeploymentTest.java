@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.prometheus.Promtool;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is deployed with Compose hangs together, and says nothing that a node does not know. */
+@Slow
 class DeploymentTest {
     private static final Path DOCKER = Path.of(System.getProperty("likewise.root", ".."), "docker");
     private static final Set<String> SETTINGS =
@@ -177,7 +179,7 @@ class DeploymentTest {
         assertThat(texts(config.path("rule_files"))).containsExactly("rules/*.yml");
         assertThat(DOCKER.resolve("prometheus/rules/likewise.yml")).exists();
         assertThat(texts(compose.at("/services/prometheus/volumes"))).contains("./prometheus:/etc/prometheus:ro");
-        assertThat(Promtool.orSkip("Prometheus takes its configuration")
+        assertThat(new Promtool()
                         .complaints(
                                 dir,
                                 "",

@@ -41,7 +41,7 @@ final class ExposedMetrics {
     }
 
     private static Scrape scrape(Path dir) throws Exception {
-        TestAuthority authority = new TestAuthority(dir, "authority");
+        TestAuthority authority = new TestAuthority("authority");
         try (MeasuredCluster cluster = new MeasuredCluster(dir, config -> certified(config, authority, dir))) {
             cluster.tap(cluster.us, "POST", "p", "u");
             cluster.us

@@ -22,6 +22,7 @@ import dev.likewise.node.api.Erasures.State;
 import dev.likewise.node.api.Erasures.Traces;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three regions with the default times for tombstones, logs and scrubs. Their clocks are moved, so days pass. */
+@Slow
 class ForgettingTest {
     // These sort first and last, so the manifest has them as the bounds of table files.
     private static final String USER = "0-Zq7xKv93LmWp";

@@ -9,9 +9,9 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Trees;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are started with {@code found}, the first time and after the loss of a disk. */
+@Slow
 class FoundersTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int LIKES = 200;
@@ -149,20 +151,7 @@ class FoundersTest {
         }
     }
 
-    /** All are held before the first is given back, so that they differ. */
-    private static List<String> freeAddresses(int n) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int i = 0; i < n; i++) {
-                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return held.stream()
-                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                    .toList();
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
-        }
+    private static List<String> freeAddresses(int n) {
+        return Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(n).toList();
     }
 }

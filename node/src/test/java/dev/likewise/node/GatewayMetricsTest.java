@@ -7,6 +7,7 @@ import dev.likewise.node.gateway.Gateway;
 import dev.likewise.node.prometheus.Expressions;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.node.prometheus.Scrape;
+import dev.likewise.testkit.Slow;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,11 +23,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a gateway and its nodes show to Prometheus. */
-@Timeout(300)
+@Slow
 class GatewayMetricsTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -133,8 +133,7 @@ class GatewayMetricsTest {
                         .findValuesAsText("expr"))
                 .isNotEmpty()
                 .allSatisfy(expression -> assertThat(scrape.names()).containsAll(Expressions.names(expression)));
-        assertThat(Promtool.orSkip("metrics are as Prometheus likes them")
-                        .complaints(dir, scrape.text(), "check", "metrics"))
+        assertThat(new Promtool().complaints(dir, scrape.text(), "check", "metrics"))
                 .isEmpty();
     }
 }

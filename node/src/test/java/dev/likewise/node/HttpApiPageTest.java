@@ -1,9 +1,10 @@
 package dev.likewise.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,16 +16,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What {@code docs/http-api.md} shows is what comes: its commands, in their order, against two regions. With {@code
  * -Dregenerate=true} what comes is written into the page.
  */
-@Timeout(120)
+@Slow
 class HttpApiPageTest {
     private static final Path PAGE = Path.of(System.getProperty("likewise.root"), "docs", "http-api.md");
 
@@ -63,13 +62,9 @@ class HttpApiPageTest {
 
     @Test
     void whatThePageShowsIsWhatComes() throws Exception {
-        List<String> missing = Stream.of("curl", "h2load", "wrk")
-                .filter(tool -> !isThere(tool))
-                .toList();
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(missing).as("what the page's commands need").isEmpty();
-        }
-        assumeThat(missing).as("missing, so the page's commands are not tried").isEmpty();
+        Prerequisites.program("curl", "curl");
+        Prerequisites.program("h2load", "nghttp2-client");
+        Prerequisites.program("wrk", "wrk");
         Transcript transcript = new Transcript(Files.readAllLines(PAGE));
         List<String> outputs = new ArrayList<>();
         try (TestCluster cluster = new TestCluster(dir)) {
@@ -97,11 +92,6 @@ class HttpApiPageTest {
                     .as(shown.get(i).command())
                     .isEqualTo(masked(shown.get(i).output()));
         }
-    }
-
-    private static boolean isThere(String tool) {
-        return Stream.of("/usr/bin", "/usr/local/bin", "/bin")
-                .anyMatch(place -> Files.isExecutable(Path.of(place, tool)));
     }
 
     private static String run(String command, Node us, Node eu) throws IOException, InterruptedException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the API writes of comments and reactions, as feeds, streams and erasures see it. Each test has its own post. */
 // A read of a stream does not end when its thread is interrupted.
-@Timeout(value = 45, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KindsAtTheEdgesTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final ObjectMapper JSON = new ObjectMapper();

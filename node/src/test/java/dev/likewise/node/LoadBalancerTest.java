@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.proxy.Proxy;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,13 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs both examples of {@code docs/load-balancers.md} in front of two nodes. The client never repeats a tap. */
-@Timeout(180)
+@Slow
 class LoadBalancerTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -13,11 +13,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code docs/metrics.md} lists what a node shows, in its words. */
-@Timeout(60)
 class MetricsDocumentTest {
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root", ".."), "docs", "metrics.md");
     /** The table of gateways is for {@link GatewayMetricsTest}. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.prometheus.Promtool;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.prometheus.Scrape.Sample;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -21,11 +22,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Prometheus sees of real nodes: the names of the contract, and that each moves with what it measures. */
-@Timeout(120)
+@Slow
 class MetricsTest {
     /** Names and labels, to the letter. */
     private static final Map<String, Set<String>> CONTRACT = Map.ofEntries(
@@ -96,7 +96,7 @@ class MetricsTest {
 
     @Test
     void whatANodeShowsIsAsPrometheusLikesIt() throws Exception {
-        Promtool promtool = Promtool.orSkip("metrics are as Prometheus likes them");
+        Promtool promtool = new Promtool();
         scrape(cluster.us);
 
         assertThat(promtool.complaints(dir, scrape(cluster.us).text(), "check", "metrics"))

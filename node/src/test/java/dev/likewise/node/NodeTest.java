@@ -15,6 +15,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+@Slow
 class NodeTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

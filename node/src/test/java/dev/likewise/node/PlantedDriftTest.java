@@ -17,6 +17,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.store.Tampering;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.replica.ShardView;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Something is put wrong by hand in one region's store; the audit finds it, and repairs what it may. */
+@Slow
 class PlantedDriftTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Subject POST = Subject.post("p1");

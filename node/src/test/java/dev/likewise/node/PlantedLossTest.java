@@ -10,6 +10,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.store.Tampering;
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region's disk loses likes and nobody is told. Nodes compare what they have, and bring back what is missing. */
+@Slow
 class PlantedLossTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USERS = 300;

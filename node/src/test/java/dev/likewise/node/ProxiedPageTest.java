@@ -8,6 +8,8 @@ import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.proxy.Proxy;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,7 +24,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,7 @@ import org.openqa.selenium.WindowType;
  * Pages with a like button in two browsers, and between them and the node the proxies that people have, set up as {@code
  * docs/clients.md} shows it.
  */
-@Timeout(240)
+@Slow
 class ProxiedPageTest {
     private static final Path DOCUMENT = Path.of(System.getProperty("likewise.root"), "docs", "clients.md");
     private static final String BUTTON = "document.querySelector('like-button').shadowRoot.querySelector('button')";
@@ -53,7 +54,7 @@ class ProxiedPageTest {
 
     private final List<Proxy> proxies = new ArrayList<>();
     private final PageServer pages = new PageServer("likewise");
-    private final int port = Proxy.freePort();
+    private final int port = FreePorts.next();
     private TestCluster cluster;
 
     @BeforeEach

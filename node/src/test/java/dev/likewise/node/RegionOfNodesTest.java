@@ -12,6 +12,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.region.Homes;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,13 +31,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes of one region, as clients see them that send no session and reach any node. */
-@Timeout(120)
+@Slow
 class RegionOfNodesTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String LIKES = "/v1/posts/p/likes";

@@ -12,6 +12,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.ShardDigest;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that are taken out of a cluster of real nodes for good. */
+@Slow
 class RetireTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);

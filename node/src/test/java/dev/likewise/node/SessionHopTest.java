@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,11 +18,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that goes to another region with every call sees its own taps at once, and the last one wins. */
-@Timeout(300)
+@Slow
 class SessionHopTest {
     private static final int HOPS = Integer.getInteger("hops", 10_000);
     private static final long SEED = Long.getLong("seed", 1);

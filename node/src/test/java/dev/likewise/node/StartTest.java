@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.Node.StartException;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Trees;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class StartTest {
     @TempDir
     Path dir;

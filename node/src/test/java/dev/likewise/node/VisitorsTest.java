@@ -17,6 +17,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.likes.SessionToken;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,11 +40,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Visitors and their adoption, on two real regions. Each test has its own posts and accounts. */
-@Timeout(120)
+@Slow
 class VisitorsTest {
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -1,10 +1,12 @@
 package dev.likewise.node;
 
+import dev.likewise.testkit.Slow;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The tests of visitors, against gateways over two real cells in two regions. */
 @ExtendWith(ThroughGateway.class)
+@Slow
 class VisitorsThroughGatewayTest {
     @Nested
     @ThroughGateway.Except("aNodeWithoutPeersMakesItsKeyAndKeepsIt: a gateway has no disk, so it is given its key")

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.TestAuthority;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What ends or fails without harm at first is told: in metrics, in the status, and in the log once a day. */
+@Slow
 class WarningsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String FIRST = "the first warning";
@@ -30,7 +32,7 @@ class WarningsTest {
 
     @Test
     void aCertificateOfLinksThatEndsTomorrowIsToldToday() {
-        TestAuthority authority = new TestAuthority(dir, "authority");
+        TestAuthority authority = new TestAuthority("authority");
         TestAuthority.Issued own = authority.issueEnding("spiffe://test/us");
         try (CapturedLog log = new CapturedLog();
                 TestCluster cluster = new TestCluster(dir)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.replication.replica.Outcome.TapResult;
+import dev.likewise.testkit.Slow;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real node whose wall clock is set wrong among others whose clocks are right. */
+@Slow
 class WrongClockTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final long DAY_MILLIS = 86_400_000;

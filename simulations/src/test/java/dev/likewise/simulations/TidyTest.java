@@ -3,8 +3,11 @@ package dev.likewise.simulations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -82,10 +85,23 @@ class TidyTest {
     }
 
     private static List<Path> files(String ending) throws IOException {
-        try (Stream<Path> walk = Files.walk(ROOT)) {
-            return walk.filter(path -> path.toString().endsWith(ending))
-                    .filter(path -> !path.toString().contains("/target/"))
-                    .toList();
-        }
+        List<Path> files = new ArrayList<>();
+        Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                // Other processes create and delete files there during the walk.
+                boolean generated = Stream.of("target", ".git", "node_modules").anyMatch(directory::endsWith);
+                return generated ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (file.toString().endsWith(ending)) {
+                    files.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return files;
     }
 }

@@ -9,6 +9,7 @@ import dev.likewise.crdt.CellMap;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operators' commands against two real cells. Each command gets the address of only one of them. */
+@Slow
 class CellsCommandTest {
     @TempDir
     Path dir;

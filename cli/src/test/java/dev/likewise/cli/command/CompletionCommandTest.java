@@ -1,10 +1,11 @@
 package dev.likewise.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class CompletionCommandTest {
     @TempDir
     Path dir;
@@ -25,9 +27,7 @@ class CompletionCommandTest {
 
     /** What a command of the system prints; skips the test where there is no such command. */
     private static String printed(String... command) throws IOException, InterruptedException {
-        boolean there =
-                Files.isExecutable(Path.of("/bin", command[0])) || Files.isExecutable(Path.of("/usr/bin", command[0]));
-        assumeTrue(there, command[0] + " is not installed");
+        Prerequisites.program(command[0], command[0]);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -9,9 +9,8 @@ import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +125,7 @@ class TapCommandTest {
 
     @Test
     void aNodeThatIsNotThereIsNamed() throws IOException {
-        String url = "http://127.0.0.1:" + freePort();
+        String url = "http://127.0.0.1:" + FreePorts.next();
 
         CommandRun run = CommandRun.of("like", "p1", "--user", "u1", "--url", url);
 
@@ -139,9 +138,9 @@ class TapCommandTest {
 
     @Test
     void howToStartANodeIsSaidOnlyWhereNobodySaidThatOneIsThere() throws IOException {
-        URI url = URI.create("http://127.0.0.1:" + freePort());
-        CommandRun several =
-                CommandRun.with(Map.of("LIKEWISE_URL", url + ",127.0.0.1:" + freePort()), "like", "p1", "--user", "u1");
+        URI url = URI.create("http://127.0.0.1:" + FreePorts.next());
+        CommandRun several = CommandRun.with(
+                Map.of("LIKEWISE_URL", url + ",127.0.0.1:" + FreePorts.next()), "like", "p1", "--user", "u1");
 
         assertThat(several.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(several.err()).doesNotContain("likewise dev").contains("), could not reach http://");
@@ -212,7 +211,7 @@ class TapCommandTest {
     @Test
     void aNodeThatIsAwayIsPassedOver() throws IOException {
         CommandRun run = CommandRun.of(
-                "like", "p1", "--user", "u1", "--url", "http://127.0.0.1:" + freePort(), "--url", eu.url());
+                "like", "p1", "--user", "u1", "--url", "http://127.0.0.1:" + FreePorts.next(), "--url", eu.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).isEqualTo("p1 is now liked by u1: 1 like (eu/eu-1, on one disk)\n");
@@ -299,11 +298,5 @@ class TapCommandTest {
 
         assertThat(run.err()).isEqualTo("POST /v1/posts/p1/likes at " + us.url() + ": 201\n");
         assertThat(run.json().flag("liked")).isTrue();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -12,6 +12,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.gateway.Gateway;
+import dev.likewise.testkit.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
@@ -24,11 +25,10 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower and its ledger, against a gateway over real cells. */
-@Timeout(180)
+@Slow
 class CellsFollowerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

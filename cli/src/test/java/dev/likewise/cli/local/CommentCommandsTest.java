@@ -12,6 +12,7 @@ import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code comment}, {@code comments}, {@code moderate} and reactions, against two regions. */
+@Slow
 class CommentCommandsTest {
     private static final String SOME_ID = "019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
     private static final String TIME = "[0-9T:.-]+Z";

@@ -8,13 +8,13 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -22,7 +22,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
 /** Reactions and comments in a browser, against the regions of {@code likewise dev}: elements, example and console. */
-@Timeout(300)
+@Slow
 class CommentsPageTest {
     private static final String HOSTILE = "<img src=x onerror=\"globalThis.ran=1\"><script>globalThis.ran=1</script>";
 

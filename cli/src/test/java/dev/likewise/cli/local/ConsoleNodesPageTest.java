@@ -6,17 +6,17 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.By;
 
 /** Both consoles with two nodes in each region. */
-@Timeout(300)
+@Slow
 class ConsoleNodesPageTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String SENTENCE = "document.querySelector('.sentence').textContent";

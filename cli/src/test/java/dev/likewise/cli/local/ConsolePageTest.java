@@ -6,6 +6,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.node.browser.Browser;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +23,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
 /** The console of {@code likewise dev}, in a browser; no test may leave an error in its console. */
-@Timeout(300)
+@Slow
 class ConsolePageTest {
     private static final Duration SCENARIO_TIME = Duration.ofSeconds(90);
     private static final String COUNTS =

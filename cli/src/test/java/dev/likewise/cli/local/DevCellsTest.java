@@ -6,6 +6,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.browser.Browser;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -18,12 +19,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code dev --cells}, its page, {@code gateway}, and the commands against a gateway. */
-@Timeout(300)
+@Slow
 class DevCellsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -1,12 +1,14 @@
 package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,13 +18,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class DevCommandTest {
     @Test
     void saysWhereTheRegionsAreThreeLinesToCopyAndReady() {
@@ -125,8 +127,7 @@ class DevCommandTest {
 
     @Test
     void aRecordedTraceComesOutRightInAllRegions() {
-        Path trace = Path.of(System.getProperty("traces", "../../shared/traces"), "klout-viral.csv");
-        assumeTrue(Files.isReadable(trace), "no traces at " + trace.getParent());
+        Path trace = Prerequisites.trace("klout-viral.csv");
         try (RunningCommand dev = dev()) {
             List<String> arguments = new ArrayList<>(List.of("replay", trace.toString(), "--verify"));
             dev.json().list("nodes").forEach(node -> arguments.addAll(List.of("--url", node.text("http"))));
@@ -231,9 +232,7 @@ class DevCommandTest {
 
     @Test
     void aPortInUseIsSaidWithHowToGetAnother() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assumeTrue(taken.getLocalPort() < 64_000, "a port that leaves no room");
-
+        try (ServerSocket taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             CommandRun run = run("dev --regions us --quiet-start --port " + taken.getLocalPort());
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);

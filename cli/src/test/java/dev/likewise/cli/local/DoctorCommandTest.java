@@ -9,6 +9,8 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.command.StatusCommandTest;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class DoctorCommandTest {
     @TempDir
     Path dir;
@@ -32,10 +35,8 @@ class DoctorCommandTest {
                 .split(" ");
     }
 
-    private static String freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return Integer.toString(socket.getLocalPort());
-        }
+    private static String freePort() {
+        return Integer.toString(FreePorts.next());
     }
 
     private static JsonObject finding(CommandRun run, String check) {

@@ -9,6 +9,7 @@ import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code forget}, {@code void}, and the audit of their receipts, against two regions. */
+@Slow
 class EraseCommandTest {
     /** {@code printf %s ann | sha256sum} begins with these digits. */
     private static final String RECEIPT_OF_ANN = "user-49915e0d7d4b402e3017d010bc1c0e83";

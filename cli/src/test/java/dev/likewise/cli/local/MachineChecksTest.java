@@ -6,6 +6,7 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.local.DoctorCommand.Finding;
 import dev.likewise.cli.local.DoctorCommand.Finding.Level;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -126,6 +127,7 @@ class MachineChecksTest {
     }
 
     @Test
+    @Slow
     void aPortIsFreeOrANodesOrSomebodyElses() throws IOException {
         int free;
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

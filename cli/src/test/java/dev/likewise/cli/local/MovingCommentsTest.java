@@ -7,6 +7,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code export} and {@code import} with comments, and with all that belongs to them. */
+@Slow
 class MovingCommentsTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final String HEADER = "post,user,date,setting,setting_key,setting_value\n";

@@ -19,6 +19,7 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code import} and {@code export} with real nodes. {@code -Dlikes=N} sets the size of the first test. */
+@Slow
 class MovingTest {
     private static final int LIKES = Integer.getInteger("likes", 25_000);
     private static final Duration WAIT = Duration.ofMinutes(2);

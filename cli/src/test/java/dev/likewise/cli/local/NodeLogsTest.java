@@ -3,6 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +17,10 @@ import org.assertj.core.api.Condition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node's process says, with the logback.xml that it has in production. */
+@Slow
 class NodeLogsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -72,7 +73,6 @@ class NodeLogsTest {
     }
 
     @Test
-    @Timeout(180)
     void eachLineIsAnObjectAndWhatRepeatsIsCounted() throws Exception {
         List<String> lines = logUntil(
                 "left out", "--log-format=json", "--log-repeats-max=1", "--peer=127.0.0.1:1", "--peer=127.0.0.1:2");
@@ -101,7 +101,6 @@ class NodeLogsTest {
     }
 
     @Test
-    @Timeout(180)
     void textIsForPeople() throws Exception {
         assertThat(logUntil("Dialling", "--peer=127.0.0.1:1"))
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT\\S+ (INFO |WARN |ERROR) [A-Za-z]+ .*"));

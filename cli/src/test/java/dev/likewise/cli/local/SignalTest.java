@@ -1,37 +1,34 @@
 package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no signals")
+@Slow
 class SignalTest {
     @TempDir
     Path temporary;
 
     @Test
-    @Timeout(300)
     void aTerminationSignalStopsCleanlyWithItsExitCode() throws Exception {
         assertThat(exitCodeAfter("TERM")).isEqualTo(143);
         assertThat(temporary).isEmptyDirectory();
     }
 
     @Test
-    @Timeout(300)
     void soDoesCtrlC() throws Exception {
-        assumeThat(isIgnored(2))
-                .as("SIGINT is ignored here, as in a background job")
-                .isFalse();
         assertThat(exitCodeAfter("INT")).isEqualTo(130);
         assertThat(temporary).isEmptyDirectory();
     }
@@ -52,18 +49,21 @@ class SignalTest {
 
     /** Runs {@code dev} in a process of its own until it is ready, then sends a signal. */
     private int exitCodeAfter(String signal) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + temporary,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "dev.likewise.cli.Main",
-                        "dev",
-                        "--port",
-                        "0",
-                        "--regions",
-                        "us")
+        // A shell starts background jobs with SIGINT ignored, and their children inherit that.
+        List<String> command = new ArrayList<>(isIgnored(2) ? List.of("env", "--default-signal=INT") : List.of());
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + temporary,
+                "-cp",
+                System.getProperty("java.class.path"),
+                "dev.likewise.cli.Main",
+                "dev",
+                "--port",
+                "0",
+                "--regions",
+                "us"));
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader out = process.inputReader()) {

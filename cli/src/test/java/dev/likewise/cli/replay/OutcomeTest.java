@@ -1,10 +1,10 @@
 package dev.likewise.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.likewise.cli.replay.Trace.Outcome;
-import java.nio.file.Files;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,9 +21,9 @@ class OutcomeTest {
     }
 
     @Test
+    @Slow
     void theRecordedTracesComeToWhatTheirFiguresSay() {
-        Path file = Path.of(System.getProperty("traces", "../../shared/traces"), "polis-likes.csv");
-        assumeTrue(Files.isReadable(file), "no traces at " + file.getParent());
+        Path file = Prerequisites.trace("polis-likes.csv");
 
         Trace trace = Trace.read(file);
         Outcome outcome = Outcome.of(trace);

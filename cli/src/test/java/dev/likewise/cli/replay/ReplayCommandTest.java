@@ -9,6 +9,7 @@ import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class ReplayCommandTest {
     private final FakeLikes likes = new FakeLikes();
     private final FakeNode us = new FakeNode("us", likes);

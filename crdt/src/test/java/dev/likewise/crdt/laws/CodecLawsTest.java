@@ -9,10 +9,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 
 /** Everything that has a canonical form, in one list. */
-@Timeout(120)
 class CodecLawsTest {
     private static final int RUNS = 1_000;
 

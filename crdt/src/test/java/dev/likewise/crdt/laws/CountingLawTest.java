@@ -2,17 +2,16 @@ package dev.likewise.crdt.laws;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Slow;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** The law of counting over random histories: cuts, loss, duplicates, reorder, relays, skew, late taps, lost disks. */
-@Tag("untimed")
 class CountingLawTest {
-    private static final int RUNS = 20_000;
+    private static final int RUNS = 2_000;
 
     @Test
     void afterEveryHistoryTheCountIsTheNumberOfLikes(TestInfo info) {
@@ -23,6 +22,14 @@ class CountingLawTest {
     void afterEveryHistoryTheCountOfEachKindIsExact(TestInfo info) {
         Property.of(info)
                 .forAll(RUNS / 4, Histories.WITH_KINDS, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
+    }
+
+    @Test
+    @Slow
+    void lawHoldsInTenTimesAsManyHistories(TestInfo info) {
+        Property property = Property.of(info);
+        property.forAll(10 * RUNS, Histories.ANY, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
+        property.forAll(10 * RUNS / 4, Histories.WITH_KINDS, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
     }
 
     @Test

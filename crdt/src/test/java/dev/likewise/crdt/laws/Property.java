@@ -104,7 +104,7 @@ public final class Property {
     private String replay(long seed) {
         // Tests run with their module's folder as the working directory.
         String module = String.valueOf(Path.of("").toAbsolutePath().getFileName());
-        String built = module.equals("crdt") ? "" : " -am -Dsurefire.failIfNoSpecifiedTests=false";
+        String built = module.equals("crdt") ? "" : " -am";
         return "replay: mvn -pl " + module + built + " test -Dtest=" + test + " -Dseed=" + seed;
     }
 }

@@ -28,6 +28,7 @@ import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.store.Commit.StageWrite;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.MemberRow;
+import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** One audit after the other, in the background and on request, on replicas in memory. */
+@Slow
 class AuditorTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Audits.Request ALL = new Audits.Request(List.of(), false);

@@ -26,10 +26,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The parts of an audit that are easily told apart. */
-@Timeout(60)
 class SmallPartsTest {
     private static final ReplicaId A = ReplicaId.of("ap", "n", "1");
     private static final ReplicaId B = ReplicaId.of("eu", "n", "1");

@@ -1,14 +1,9 @@
 package dev.likewise.node.browser;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
-
-import java.nio.file.Files;
+import dev.likewise.testkit.Prerequisites;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -17,9 +12,6 @@ import org.openqa.selenium.logging.LoggingPreferences;
 
 /** The browser of the operating system and its driver: Debian's {@code chromium} and {@code chromium-driver}. */
 final class Chromium {
-    private static final Optional<Path> BINARY = firstOf("/usr/bin/chromium", "/usr/bin/chromium-browser");
-    private static final Optional<Path> DRIVER = firstOf("/usr/bin/chromedriver", "/usr/lib/chromium/chromedriver");
-
     /** Warns at each start that it has no types for this version's protocol; none are used. Held, or its level is forgotten. */
     private static final Logger PROTOCOL_VERSIONS = Logger.getLogger("org.openqa.selenium.devtools.CdpVersionFinder");
 
@@ -29,21 +21,18 @@ final class Chromium {
 
     private Chromium() {}
 
-    private static Optional<Path> firstOf(String... places) {
-        return Stream.of(places).map(Path::of).filter(Files::isExecutable).findFirst();
+    /** Skips the test if the browser or its driver is missing. */
+    static void require() {
+        binary();
+        driver();
     }
 
-    /** Skips the tests where there is no browser, and says so; continuous integration must not do without. */
-    static void require() {
-        boolean found = BINARY.isPresent() && DRIVER.isPresent();
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(found)
-                    .as("chromium and chromedriver, which this test needs")
-                    .isTrue();
-        }
-        assumeThat(found)
-                .as("chromium or chromium-driver is not installed: nothing says that pages work")
-                .isTrue();
+    private static Path binary() {
+        return Prerequisites.program("chromium", "chromium");
+    }
+
+    private static Path driver() {
+        return Prerequisites.program("chromedriver", "chromium-driver", Path.of("/usr/lib/chromium"));
     }
 
     /**
@@ -55,7 +44,7 @@ final class Chromium {
      */
     static ChromeDriver start(Path profile, String... flags) {
         ChromeOptions options = new ChromeOptions();
-        options.setBinary(BINARY.orElseThrow().toString());
+        options.setBinary(binary().toString());
         options.addArguments(
                 "--headless=new",
                 "--no-sandbox",
@@ -73,7 +62,7 @@ final class Chromium {
         logged.enable(LogType.BROWSER, Level.ALL);
         options.setCapability(ChromeOptions.LOGGING_PREFS, logged);
         ChromeDriverService service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(DRIVER.orElseThrow().toFile())
+                .usingDriverExecutable(driver().toFile())
                 .withSilent(true)
                 .build();
         return new ChromeDriver(service, options);

@@ -24,6 +24,7 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.testkit.Slow;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes divide. A node's name is its region, a dash, and its cell. */
+@Slow
 class DivisionTest {
     private static final int USERS = 6_000;
     private static final List<String> URLS = List.of("http://127.0.0.1:1");

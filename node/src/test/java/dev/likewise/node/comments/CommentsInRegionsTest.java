@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions, one of them with two nodes, and a post whose comments are spread over shards. */
+@Slow
 class CommentsInRegionsTest {
     private static Site site;
     private static Node us;

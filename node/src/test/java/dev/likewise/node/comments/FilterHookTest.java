@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that asks a filter. The filter says what the text or the post names, and never answers "hang". */
+@Slow
 class FilterHookTest {
     private static final Queue<String> QUESTIONS = new ConcurrentLinkedQueue<>();
     private static final Queue<HttpExchange> HANGING = new ConcurrentLinkedQueue<>();

@@ -19,6 +19,7 @@ import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A post with 100,000 comments. They are written past HTTP, because that is ten times as fast. */
+@Slow
 class ManyCommentsTest {
     private static final int OLD = 100_000;
     private static final long FIRST_MILLIS =

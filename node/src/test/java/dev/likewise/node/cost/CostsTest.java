@@ -1,8 +1,9 @@
 package dev.likewise.node.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,19 +18,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tap costs no more than its {@link CostLimits}. See "Costs" in {@code docs/testing.md}. */
+@Slow
 class CostsTest {
-    private static final Path STRACE = Path.of("/usr/bin/strace");
     private static final Properties MEASURED = new Properties();
 
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void measure(@TempDir Path dir) throws Exception {
-        if (!"true".equals(System.getenv("CI"))) {
-            assumeThat(STRACE).as("strace, which counts the system calls").isExecutable();
-        }
         Path log = dir.resolve("log");
         Process process = new ProcessBuilder(
-                        STRACE.toString(),
+                        Prerequisites.program("strace", "strace").toString(),
                         "--follow-forks",
                         "--output=" + dir.resolve(Workloads.TRACE),
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

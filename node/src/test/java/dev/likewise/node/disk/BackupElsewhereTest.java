@@ -10,6 +10,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups on another file system than the store's; mounts one, so it needs root. */
 @Tag("privileged")
-@Timeout(120)
+@Slow
 class BackupElsewhereTest {
     private static final int DISK_KIB = 512;
 

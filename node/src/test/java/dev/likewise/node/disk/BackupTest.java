@@ -19,6 +19,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.Restore.Restored;
 import dev.likewise.node.disk.SetAside.Retaken;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups of real nodes that are made while they take taps, and put back. */
+@Slow
 class BackupTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);

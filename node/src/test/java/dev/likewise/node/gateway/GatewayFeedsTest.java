@@ -20,6 +20,7 @@ import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.proto.ForwardedRead;
 import dev.likewise.replication.proto.ReadAnswer;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The three feeds at a gateway over two real cells. {@code CellsFollowerTest} reads them with a real consumer. */
+@Slow
 class GatewayFeedsTest {
     private final AtomicLong aheadNanos = new AtomicLong();
     private TestCells cells;

@@ -13,6 +13,7 @@ import dev.likewise.node.http.ForGateways;
 import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Comments, views, trending and warming at a gateway over two real cells. Each test has its own posts and users. */
+@Slow
 class GatewayRoutesTest {
     private static final String TEXT = "{\"text\":\"hello\"}";
 

@@ -13,6 +13,7 @@ import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TestAuthority;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What only a gateway does, against real cells. The tests of the public API run against a gateway too. */
+@Slow
 class GatewayTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient HTTP =
@@ -327,7 +329,7 @@ class GatewayTest {
 
     @Test
     void aGatewayWithTlsChecksCertificatesAndDialsNoPlainUrl() throws Exception {
-        TestAuthority authority = new TestAuthority(dir, "authority");
+        TestAuthority authority = new TestAuthority("authority");
         TestAuthority.Issued issued = authority.issue("spiffe://test/us,ip:127.0.0.1");
         String ca =
                 Files.writeString(dir.resolve("ca"), authority.certificate()).toString();

@@ -7,6 +7,7 @@ import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.HttpCounters.GatewayCounters;
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,11 +31,10 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What viewers and readers of gateways cost the cells. {@code docs/testing.md} has the long form. */
-@Timeout(600)
+@Slow
 class ManyReadersTest {
     /** On each of two gateways. */
     private static final int VIEWERS = Integer.getInteger("viewers", 500);

@@ -1,7 +1,6 @@
 package dev.likewise.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +12,8 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.gateway.Bounds.Reading;
 import dev.likewise.node.gateway.Bounds.Tap;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,8 +56,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The default plays a few thousand taps. {@code docs/testing.md} has the long form, which also judges the latency.
  */
 @Timeout(900)
+@Slow
 class TraceAcrossDivisionTest {
-    private static final Path TRACE = Path.of(System.getProperty("traces", "../shared/traces"), "polis-likes.csv");
     /** Taps a second. */
     private static final int RATE = Integer.getInteger("trace.rate", 100);
     /** The first taps go as fast as they can, and reach all nodes before anything is judged. */
@@ -104,8 +105,9 @@ class TraceAcrossDivisionTest {
 
     @Test
     void noCountIsWrongAndNoAnswerIsLostWhileACellDivides() throws Exception {
-        assumeThat(TRACE).as("the traces are not here; give -Dtraces=").isRegularFile();
-        lines = Files.readAllLines(TRACE).stream().skip(1).toList();
+        lines = Files.readAllLines(Prerequisites.trace("polis-likes.csv")).stream()
+                .skip(1)
+                .toList();
         try (TestCells cells = new TestCells(dir)) {
             TestCluster a = cells.cell("a", TraceAcrossDivisionTest::patient, "us", "eu");
             TestCluster b = cells.cell("b", TraceAcrossDivisionTest::patient, "us", "eu");

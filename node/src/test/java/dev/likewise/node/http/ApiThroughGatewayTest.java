@@ -7,6 +7,7 @@ import dev.likewise.node.ThroughGateway.Except;
 import dev.likewise.node.http.openapi.AnswerRules;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Exchange;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The tests of the public port, against a gateway over two cells. */
 @ExtendWith(ThroughGateway.class)
+@Slow
 class ApiThroughGatewayTest {
     private static final Map<String, List<String>> LEFT_OUT = Map.of(
             "They test the admin port, or the pages of dev. A gateway has its own.",
@@ -46,10 +48,10 @@ class ApiThroughGatewayTest {
             "It covers both ports. Its public cases run here, in DocumentAgain.",
             List.of("OpenApi"));
 
-    /** These classes are slow, or mostly about the server below the routes. CI leaves them out. */
+    /** These classes mostly test the server below the routes, so they run only with {@code -Dapi.all=true}. */
     @Retention(RetentionPolicy.RUNTIME)
     @EnabledIfSystemProperty(named = "api.all", matches = "true")
-    private @interface Slow {}
+    private @interface OnRequest {}
 
     @AfterAll
     static void noGatewayIsLeft() {
@@ -121,7 +123,7 @@ class ApiThroughGatewayTest {
 
     @Nested
     @Except("aBodyThatInflatesTooFarIsRefused: the admin port")
-    @Slow
+    @OnRequest
     class BadInputAgain extends BadInputTest {}
 
     @Nested
@@ -130,7 +132,7 @@ class ApiThroughGatewayTest {
     class BatchAgain extends BatchTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     @Except("theAdminPortAsksForItsTokenAndThenForNothingElse: the admin port")
     class BearerTokenAgain extends BearerTokenTest {}
 
@@ -139,11 +141,11 @@ class ApiThroughGatewayTest {
     class BelievedPartsAgain extends BelievedPartsTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class BodyBudgetAgain extends BodyBudgetTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class CachingProxyAgain extends CachingProxyTest {}
 
     @Nested
@@ -170,21 +172,21 @@ class ApiThroughGatewayTest {
     class EventStreamAgain extends EventStreamTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class SlowClientAgain extends SlowClientTest {}
 
     @Nested
     class FeedCostAgain extends FeedCostTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class FieldFuzzAgain extends FieldFuzzTest {}
 
     @Nested
     class HiddenCountsAgain extends HiddenCountsTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class Http2Again extends Http2Test {}
 
     @Nested
@@ -194,11 +196,11 @@ class ApiThroughGatewayTest {
     class ListsAgain extends ListsTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class LiveAuthAgain extends LiveAuthTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class LiveSchemaAgain extends LiveSchemaTest {}
 
     @Nested
@@ -217,14 +219,14 @@ class ApiThroughGatewayTest {
 
     @Nested
     @Except("moreRequestsThanMayWaitAreAnsweredAllTheSame: its last taps wait so long that only a fake node takes them")
-    @Slow
+    @OnRequest
     class PipeliningAgain extends PipeliningTest {}
 
     @Nested
     class RateLimitAgain extends RateLimitTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     @Except({
         "writesWaitForRoomButNotForEver: a gateway sheds by its own writes, not by a busy cell",
         "aMessageWaitsForTheEndOfTheReplyToExec: a gateway's first subscriber also gets the present count",
@@ -247,20 +249,20 @@ class ApiThroughGatewayTest {
     class StaticResourceAgain extends StaticResourceTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class StatusCodesAgain extends StatusCodesTest {}
 
     @Nested
     class TapTimeAgain extends TapTimeTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class TlsAgain extends TlsTest {}
 
     @Nested
     class VisitorRoutesAgain extends VisitorRoutesTest {}
 
     @Nested
-    @Slow
+    @OnRequest
     class WebSocketAgain extends WebSocketTest {}
 }

@@ -19,6 +19,7 @@ import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.WebSocket;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * of a node does, so there is one here. The build puts the suite into {@code target/judges}.
  */
 @Tag("judges")
+@Slow
 class AutobahnTest {
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final Path JUDGES = Path.of("target", "judges").toAbsolutePath();

@@ -9,6 +9,7 @@ import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.KeyFileException;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -313,6 +314,7 @@ class BearerTokenTest {
     }
 
     @Test
+    @Slow
     void noMutantGetsMoreThanA401AndTheNextGoodTokenIsTaken() {
         long seed = Long.getLong("seed", System.nanoTime());
         SplittableRandom random = new SplittableRandom(seed);

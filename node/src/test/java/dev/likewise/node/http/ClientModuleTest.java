@@ -6,6 +6,7 @@ import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * themselves are beside, in {@code resources/likewise}: they have a clock, nodes and sockets of their own, so that each says
  * exactly what happens when.
  */
-@Timeout(300)
+@Slow
 class ClientModuleTest {
     @RegisterExtension
     static final Browser browser = new Browser();

@@ -9,15 +9,14 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
+import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the HTTP side counts when it turns something away, and which route an answer counts for. */
-@Timeout(60)
 class CountsTest {
     /** More than may be under way at once. */
     private static final int BATCHES = 24;
@@ -41,6 +40,7 @@ class CountsTest {
 
     /** As many batches at once as there may be wait for room and get none; the others are not begun. */
     @Test
+    @Slow
     void whatThereIsNoRoomForIsCountedAsThat() {
         try (RunningNode running = new RunningNode()) {
             running.node.accepted = Accepted.OVERLOADED;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -187,6 +188,7 @@ class EventStreamTest {
 
     @ParameterizedTest
     @EnumSource
+    @Slow
     void aNodeThatStopsEndsIt(EventWatcher.Version version) throws Exception {
         try (EventWatcher watcher = watch(version, ONE)) {
             watcher.nextCount();

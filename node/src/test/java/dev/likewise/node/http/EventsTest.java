@@ -10,6 +10,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The change feed: pages of it, and following it. */
 // A thread of its own, as one that waits for a socket is not interrupted.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Slow
 class EventsTest {
     private static final String CURSOR = "Likewise-Cursor";
 

@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Slow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,14 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Requests that are sound HTTP, with anything at all in their parameters, headers and bodies: ids, lists, cursors, session tokens,
  * ages, keys, preferences, tags, JSON, lines of JSON. Each is answered, by no fault, and the next one too. {@code -Dfuzz.seed} and
  * {@code -Dfuzz.fields} repeat and prolong it.
  */
-@Timeout(300)
+@Slow
 class FieldFuzzTest {
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_130);
     private static final int INPUTS = Integer.getInteger("fuzz.fields", 50_000);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Frames changed at random, and random bytes: nothing makes the server say that something is wrong with itself, each connection
  * comes to its end, and who comes next is served. Another seed: {@code -Dfuzz.seed=…}; more inputs: {@code -Dfuzz.inputs=…}.
  */
+@Slow
 class Http2FuzzTest {
     private static final long SEED = Long.getLong("fuzz.seed", 20_260_201);
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);

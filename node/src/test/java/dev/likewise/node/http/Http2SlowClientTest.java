@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** As {@link SlowClientTest}, in HTTP/2. Nothing here waits longer than the server's own time limits, which are short. */
+@Slow
 class Http2SlowClientTest {
     private static final long LONG = 60_000;
     private static final long SHORT = 200;

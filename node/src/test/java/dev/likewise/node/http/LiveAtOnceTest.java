@@ -7,10 +7,8 @@ import dev.likewise.crdt.PnCounter;
 import dev.likewise.node.config.Settings.LiveSettings;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What does not wait for the tick. The tick is longer than any test here, so whatever comes has come without it. */
-@Timeout(60)
 class LiveAtOnceTest {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 

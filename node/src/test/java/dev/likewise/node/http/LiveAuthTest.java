@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Slow;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Who is on a socket, where tokens count. */
+@Slow
 class LiveAuthTest {
     private final RunningNode running = TestNodes.withTokens();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +41,7 @@ class LiveSchemaTest {
     }
 
     @Test
+    @Slow
     void whatIsCloseToAnExampleIsRefusedByBoth() {
         try (RunningNode running = new RunningNode()) {
             examples().flatMap(LiveSchemaTest::closeTo).forEach(close -> {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -268,6 +269,7 @@ class LiveSocketTest {
     }
 
     @Test
+    @Slow
     void whoDoesNotReadIsShownTheLatestCountWhenTheyDo() {
         int posts = 2_000;
         try (RunningNode wide = TestNodes.withManyPosts(posts);

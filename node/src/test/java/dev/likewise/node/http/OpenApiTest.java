@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.http.openapi.Alteration;
 import dev.likewise.node.http.openapi.AnswerRules;
 import dev.likewise.node.http.openapi.ApiDocument;
 import dev.likewise.node.http.openapi.Coverage;
@@ -12,32 +13,54 @@ import dev.likewise.node.http.openapi.RequestRules;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * The server and {@code openapi.yaml}, as it is served, say the same: every call that the cases and the document make, in both
  * versions of HTTP, keeps to the document, and everything in the document was met.
  */
+@Slow
 class OpenApiTest {
     private static ApiDocument document;
-    private static List<Exchange> exchanges;
+    private static final List<Exchange> exchanges = new ArrayList<>();
+    /** The responses that differ from what their case expects. */
+    private static final List<String> mistakes = new ArrayList<>();
 
     @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void driveTheServer() {
-        document = DrivenApi.once().document();
-        exchanges = DrivenApi.once().exchanges();
+        try (RunningNode running = new RunningNode()) {
+            document = ApiDocument.parse(running.get("/openapi.yaml").body());
+        }
+        ApiCases.inBothVersions(document)
+                .forEach(line -> Stream.of(ApiDriver.values()).forEach(version -> run(line, version)));
+        ApiCases.inOneVersion(document).forEach(line -> run(line, ApiDriver.HTTP_1_1));
+    }
+
+    private static void run(ApiCase line, ApiDriver version) {
+        Exchange exchange = version.run(line);
+        exchanges.add(exchange);
+        ApiCases.mistake(line, exchange).ifPresent(mistakes::add);
     }
 
     @Test
@@ -59,7 +82,7 @@ class OpenApiTest {
 
     @Test
     void everyCallComesOutAsItShould() {
-        assertThat(DrivenApi.once().mistakes()).isEmpty();
+        assertThat(mistakes).isEmpty();
     }
 
     @Test
@@ -143,5 +166,67 @@ class OpenApiTest {
                     .as(template)
                     .isEqualTo(allowed);
         });
+    }
+
+    /** The rules above fail if the document or the server says less or more than the other. */
+    @Nested
+    class Mutations {
+        private final List<Exchange> http1 = exchanges.stream()
+                .filter(exchange -> exchange.name().endsWith("HTTP_1_1"))
+                .toList();
+        /** A few exchanges that cover the whole document. Each of the many altered documents is checked against these. */
+        private List<Exchange> needed;
+
+        @BeforeEach
+        void selectExchanges() {
+            Coverage whole = new Coverage(document);
+            needed = http1.stream().filter(whole::note).toList();
+            assertThat(whole.missing()).isEmpty();
+        }
+
+        @Test
+        void aDocumentThatSaysLessIsFoundOut() {
+            List<Alteration> unnoticed = Alteration.less(document).parallelStream()
+                    .filter(less -> {
+                        AnswerRules answers = new AnswerRules(less.document());
+                        RequestRules requests = new RequestRules(less.document());
+                        return needed.stream()
+                                .filter(less::concerns)
+                                .allMatch(each -> answers.complaints(each).isEmpty()
+                                        && requests.complaints(each).isEmpty());
+                    })
+                    .toList();
+            assertThat(unnoticed).isEmpty();
+        }
+
+        @Test
+        void aDocumentThatSaysMoreIsFoundOut() {
+            List<Alteration> unnoticed = Alteration.more(document).parallelStream()
+                    .filter(more -> {
+                        Coverage coverage = new Coverage(more.document());
+                        needed.forEach(coverage::note);
+                        return coverage.missing().isEmpty();
+                    })
+                    .toList();
+            assertThat(unnoticed).isEmpty();
+        }
+
+        @Test
+        void aServerThatSaysMoreIsFoundOut() {
+            AnswerRules rules = new AnswerRules(document);
+            Map<String, Exchange> one = new HashMap<>();
+            http1.forEach(each -> one.put(
+                    each.request().method()
+                            + each.request().template()
+                            + each.answer().status(),
+                    each));
+            for (Exchange exchange : one.values()) {
+                for (Exchange more : exchange.withMore()) {
+                    assertThat(rules.complaints(more))
+                            .as(more + more.answer().body())
+                            .isNotEmpty();
+                }
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Requests with their bytes changed at random: nothing makes the server say that something is wrong with itself, and who comes
  * next is served. Another seed: {@code -Dfuzz.seed=…}; more inputs: {@code -Dfuzz.inputs=…}.
  */
+@Slow
 class RawRequestFuzzTest {
     private static final long SEED = Long.getLong("fuzz.seed", 20_260_131);
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 20_000);

@@ -13,6 +13,8 @@ import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.redis.RedisSocket;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.testkit.Slow;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -29,11 +31,10 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Redis port over a fake node, which answers late, fails or refuses when a test says so. */
-@Timeout(120)
+@Slow
 class RedisPortTest {
     private final List<RedisSocket> clients = new ArrayList<>();
     private final List<Runnable> held = new CopyOnWriteArrayList<>();
@@ -315,7 +316,7 @@ class RedisPortTest {
     @Test
     void theCertificateOfThePublicPortIsUsed(@TempDir Path dir) throws IOException {
         TlsFiles files = TestCertificate.files(dir);
-        TestCertificate certificate = TestCertificate.make(dir, "EC").write(files);
+        TestCertificate certificate = TestCertificate.make(Algorithm.ecp256).write(files);
         RedisSocket plain = start(new RunningNode(TestSettings.withTls(files, Timeouts.DEFAULT)));
         assertThat(plain.send("SADD p a").rest()).doesNotContain(":1");
         try (RedisSocket client = new RedisSocket(certificate

@@ -58,8 +58,8 @@ final class RunningNode implements AutoCloseable {
     final NodeHttp http;
     private final List<NodeHttp> cells = new ArrayList<>();
     private final Optional<Gateway> gateway;
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    /** Created on first use: it starts a thread, and thousands of cases use only raw sockets. */
+    private HttpClient client;
 
     RunningNode() {
         this(TestSettings.usual(), true);
@@ -203,13 +203,21 @@ final class RunningNode implements AutoCloseable {
             request.headers(headers);
         }
         try {
-            return client.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            return client().send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new AssertionError(method + " " + uri, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         }
+    }
+
+    private synchronized HttpClient client() {
+        if (client == null) {
+            client =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        }
+        return client;
     }
 
     HttpResponse<String> get(String pathAndQuery, String... headers) {

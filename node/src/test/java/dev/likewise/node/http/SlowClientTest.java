@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Clients that keep the server waiting. Nothing here waits longer than the server's own time limits, which are short. */
+@Slow
 class SlowClientTest {
     private static final long LONG = 60_000;
     private static final long SHORT = 200;

@@ -1,7 +1,6 @@
 package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.ThroughGateway;
@@ -306,8 +305,9 @@ class StatusCodesTest {
                         "https://evil.example"));
     }
 
+    /** A gateway has its own admin port, so the cases of that port do not apply to it. */
     static Stream<Arguments> bothVersions() {
-        return table().flatMap(line -> Stream.of(Version.values()).map(version -> Arguments.of(line, version)));
+        return table().filter(line -> !(ThroughGateway.isOn() && line.name().contains("admin"))).flatMap(line -> Stream.of(Version.values()).map(version -> Arguments.of(line, version)));
     }
 
     /** What is spoken. */
@@ -344,7 +344,6 @@ class StatusCodesTest {
         line.given().accept(running);
 
         boolean admin = line.name().contains("admin");
-        assumeFalse(admin && ThroughGateway.isOn(), "a gateway has its own admin port");
         RawClient.Answer answer = version.ask(admin ? running.http.adminAddress() : running.http.httpAddress(), line);
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(line.status());

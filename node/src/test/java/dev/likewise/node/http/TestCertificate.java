@@ -2,26 +2,20 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
+import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
-import java.util.Base64;
-import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
+import java.time.Duration;
+import java.time.Instant;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
-/** A certificate for 127.0.0.1, signed by itself, as the JDK's keytool makes them. */
+/** A self-signed certificate for 127.0.0.1 and localhost. */
 final class TestCertificate {
-    private static final char[] PASSWORD = "password".toCharArray();
-    private static final String ALIAS = "node";
     private static final long OFTEN_MILLIS = 20;
 
     private final String certificate;
@@ -29,74 +23,30 @@ final class TestCertificate {
     private final SSLContext trusting;
     private final SSLContext serving;
 
-    private TestCertificate(KeyStore store) throws GeneralSecurityException, IOException {
-        X509Certificate own = (X509Certificate) store.getCertificate(ALIAS);
-        certificate = pem("CERTIFICATE", own.getEncoded());
-        key = pem("PRIVATE KEY", store.getKey(ALIAS, PASSWORD).getEncoded());
-        trusting = trusting(own);
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, PASSWORD);
+    private TestCertificate(X509Bundle bundle) throws GeneralSecurityException {
+        certificate = bundle.getCertificatePEM();
+        key = bundle.getPrivateKeyPEM();
+        trusting = SSLContext.getInstance("TLS");
+        trusting.init(null, bundle.toTrustManagerFactory().getTrustManagers(), null);
         serving = SSLContext.getInstance("TLS");
-        serving.init(keys.getKeyManagers(), null, null);
+        serving.init(bundle.toKeyManagerFactory().getKeyManagers(), null, null);
     }
 
-    /** Makes one; takes a second. */
-    static TestCertificate make(Path directory, String algorithm) {
-        Path file = directory.resolve("made-" + algorithm + "-" + System.nanoTime() + ".p12");
+    static TestCertificate make(Algorithm algorithm) {
         try {
-            Process keytool = new ProcessBuilder(List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                    .toString(),
-                            "-genkeypair",
-                            "-alias",
-                            ALIAS,
-                            "-keyalg",
-                            algorithm,
-                            "-dname",
-                            "CN=likewise",
-                            "-ext",
-                            "san=ip:127.0.0.1,dns:localhost",
-                            "-validity",
-                            "2",
-                            "-storetype",
-                            "PKCS12",
-                            "-storepass",
-                            new String(PASSWORD),
-                            "-keystore",
-                            file.toString()))
-                    .redirectErrorStream(true)
-                    .start();
-            String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (keytool.waitFor() != 0) {
-                throw new AssertionError(said);
-            }
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            try (InputStream in = Files.newInputStream(file)) {
-                store.load(in, PASSWORD);
-            }
-            return new TestCertificate(store);
-        } catch (IOException | GeneralSecurityException e) {
-            throw new AssertionError(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return new TestCertificate(new CertificateBuilder()
+                    .algorithm(algorithm)
+                    .subject("CN=likewise")
+                    .addSanIpAddress("127.0.0.1")
+                    .addSanDnsName("localhost")
+                    .notBefore(Instant.now())
+                    .notAfter(Instant.now().plus(Duration.ofDays(2)))
+                    // The builder only self-signs authorities.
+                    .setIsCertificateAuthority(true)
+                    .buildSelfSigned());
+        } catch (Exception e) {
             throw new AssertionError(e);
         }
-    }
-
-    private static String pem(String kind, byte[] bytes) {
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
-        return "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n";
-    }
-
-    private static SSLContext trusting(X509Certificate certificate) throws GeneralSecurityException, IOException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry(ALIAS, certificate);
-        TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), new SecureRandom());
-        return context;
     }
 
     /** Where certificate and key are in a directory, looked at often. */

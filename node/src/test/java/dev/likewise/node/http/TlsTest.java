@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.testkit.Slow;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -36,13 +38,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class TlsTest {
     private static final long LONG = 60_000;
     private static final int PATIENCE_MILLIS = 20_000;
     private static final int ALERT = 21;
-
-    @TempDir
-    static Path made;
 
     private static TestCertificate first;
     private static TestCertificate second;
@@ -55,8 +55,8 @@ class TlsTest {
 
     @BeforeAll
     static void make() {
-        first = TestCertificate.make(made, "EC");
-        second = TestCertificate.make(made, "RSA");
+        first = TestCertificate.make(Algorithm.ecp256);
+        second = TestCertificate.make(Algorithm.rsa2048);
     }
 
     @BeforeEach
@@ -328,7 +328,7 @@ class TlsTest {
         cannotBeOpened(
                 "tls-key-file: ",
                 "is another key",
-                () -> TestCertificate.make(made, "EC").writeKey(files));
+                () -> TestCertificate.make(Algorithm.ecp256).writeKey(files));
         cannotBeOpened("tls-key-file: ", "no key of the kind EC", () -> second.writeKey(files));
         cannotBeOpened(
                 "tls-key-file: ",

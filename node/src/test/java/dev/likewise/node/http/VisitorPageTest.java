@@ -9,6 +9,8 @@ import dev.likewise.node.browser.Browser;
 import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Slow;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,17 +22,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The six lines of the README on a blog, and a node with visitors on a public address. Both are on HTTPS and have names
+ * The two tags of {@code docs/clients.md} on a blog, and a node with visitors on a public address. Both are on HTTPS and have names
  * of their own. The browsers map these names to this machine.
  */
-@Timeout(180)
+@Slow
 class VisitorPageTest {
-    private static final Path README = Path.of(System.getProperty("likewise.root"), "README.md");
+    private static final Path GUIDE = Path.of(System.getProperty("likewise.root"), "docs/clients.md");
     private static final String POST = "dev-sunrise";
     private static final String PARTS = "document.querySelector('like-button').shadowRoot";
     private static final String[] FLAGS = {
@@ -57,7 +58,7 @@ class VisitorPageTest {
 
     @BeforeAll
     static void startTheBlog() throws IOException {
-        TestCertificate certificate = TestCertificate.make(keys, "EC").write(TestCertificate.files(keys));
+        TestCertificate certificate = TestCertificate.make(Algorithm.ecp256).write(TestCertificate.files(keys));
         blog = new PageServer("likewise", certificate.serving());
         Files.writeString(keys.resolve("secret"), TestTokens.SECRET);
     }
@@ -89,7 +90,7 @@ class VisitorPageTest {
         return "https://likes.test:" + node.httpAddress().getPort();
     }
 
-    /** Starts the node with these lines of settings, and publishes the README's page for it. */
+    /** Starts the node with these lines of settings, and publishes the guide's page for it. */
     private void start(int port, String... settings) throws IOException {
         // All in one file, because they are only valid together.
         Path file = Files.writeString(
@@ -104,7 +105,7 @@ class VisitorPageTest {
                 .with("config", file.toString())
                 .with("http", "0.0.0.0:" + port);
         node = cluster.start(config);
-        Matcher lines = Pattern.compile("```html\\R(.*?)```", Pattern.DOTALL).matcher(Files.readString(README));
+        Matcher lines = Pattern.compile("```html\\R(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
         assertThat(lines.find()).isTrue();
         blog.put("/", lines.group(1).replace("http://127.0.0.1:8080", nodeUrl()));
         page = URI.create(blogOrigin() + "/");

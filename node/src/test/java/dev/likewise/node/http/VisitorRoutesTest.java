@@ -14,6 +14,7 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
+import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,6 +69,7 @@ class VisitorRoutesTest {
     }
 
     @Test
+    @Slow
     void tenThousandNewVisitorsOfOneAddressAreStopped() {
         try (RunningNode node = limited(300);
                 RawClient client = node.raw()) {

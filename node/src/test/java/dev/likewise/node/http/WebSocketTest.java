@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.testkit.Slow;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The protocol below the messages: handshakes, frames, how it ends, and clients that do not keep to it. */
+@Slow
 class WebSocketTest {
     private static final int TEXT = 0x81;
     private static final int UNFINISHED_TEXT = 0x01;

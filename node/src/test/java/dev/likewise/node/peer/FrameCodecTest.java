@@ -11,6 +11,7 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.Pull;
 import dev.likewise.replication.proto.Records;
+import dev.likewise.testkit.Slow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -77,6 +78,7 @@ class FrameCodecTest {
     }
 
     @Test
+    @Slow
     void anyBytesGiveFramesAndAtMostOneComplaint() {
         byte[] good = {};
         for (int stream = 0; stream < FUZZED_STREAMS; stream++) {

@@ -12,6 +12,7 @@ import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
 import dev.likewise.replication.proto.Frame;
+import dev.likewise.testkit.Slow;
 import io.netty.util.LeakPresenceDetector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,13 +36,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links with TLS on both sides: who is let in, and what the others are told. */
+@Slow
 class GossipTlsTest {
     private static final String CLUSTER = "test";
     private static final long OFTEN_MILLIS = 20;
     private static final long ROOM = 1L << 30;
-
-    @TempDir
-    static Path made;
 
     private static TestAuthority authority;
     private static String ours;
@@ -58,8 +57,8 @@ class GossipTlsTest {
 
     @BeforeAll
     static void certify() {
-        authority = new TestAuthority(made, "authority");
-        TestAuthority stranger = new TestAuthority(made, "stranger");
+        authority = new TestAuthority("authority");
+        TestAuthority stranger = new TestAuthority("stranger");
         ours = authority.certificate();
         strange = stranger.certificate();
         eu = authority.issue("spiffe://test/eu");

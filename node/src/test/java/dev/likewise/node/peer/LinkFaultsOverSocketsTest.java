@@ -7,16 +7,16 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.Faults.LinkFault.Direction;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent.Kind;
+import dev.likewise.testkit.Slow;
 import io.netty.util.LeakPresenceDetector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Two real nodes; faults are put on one of them only. */
-@Timeout(60)
+@Slow
 class LinkFaultsOverSocketsTest {
     private TestNode eu;
     private TestNode us;

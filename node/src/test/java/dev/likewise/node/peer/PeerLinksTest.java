@@ -8,6 +8,7 @@ import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.link.LinkDriver.LinkEvent.Kind;
 import dev.likewise.replication.replica.Input;
+import dev.likewise.testkit.Slow;
 import io.netty.util.LeakPresenceDetector;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -195,6 +196,7 @@ class PeerLinksTest {
     }
 
     @Test
+    @Slow
     void aHundredLinksComeAndGoAndNothingIsLeft() {
         // A new peer may get the port of an earlier one. A redial of that port would make a second link to it.
         GossipSettings noRedials =

@@ -7,12 +7,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who dials can be told by the address that it listens on. */
-@Timeout(30)
 class SocketsTest {
     /** Who accepts at {@code own} and dials a peer at {@code at} comes from there. */
     private static String seenBy(String at, String own) throws IOException {

@@ -1,8 +1,8 @@
 package dev.likewise.node.prometheus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.likewise.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,35 +10,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Prometheus' own checks, by the tool that comes with it. */
 public final class Promtool {
-    private static final List<Path> PLACES = Stream.of("/usr/bin/promtool", "/usr/local/bin/promtool")
-            .map(Path::of)
-            .toList();
     private static final long PATIENCE_SECONDS = 60;
 
     private final Path tool;
 
-    private Promtool(Path tool) {
-        this.tool = tool;
-    }
-
-    /**
-     * The tool; the test is skipped where it is missing, but where everything has to be there.
-     *
-     * @param lost what nobody checks then
-     */
-    public static Promtool orSkip(String lost) {
-        List<Path> found = PLACES.stream().filter(Files::isExecutable).toList();
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(found).as("promtool, which this test needs").isNotEmpty();
-        }
-        assumeThat(found)
-                .as("promtool is not installed: nothing says that " + lost)
-                .isNotEmpty();
-        return new Promtool(found.get(0));
+    /** Skips the test if {@code promtool} is missing. */
+    public Promtool() {
+        tool = Prerequisites.program("promtool", "prometheus");
     }
 
     /**

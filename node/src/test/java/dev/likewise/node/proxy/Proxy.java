@@ -1,18 +1,17 @@
 package dev.likewise.node.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
@@ -41,8 +40,8 @@ public final class Proxy implements AutoCloseable {
      * @param http what stands in its {@code http} block; there {@code PORT} is where it listens
      */
     public static Proxy nginx(Path dir, String http) {
-        String binary = require("nginx");
-        int port = freePort();
+        String binary = Prerequisites.program("nginx", "nginx").toString();
+        int port = FreePorts.next();
         String user = System.getProperty("user.name").equals("root") ? "user root;" : "";
         Path config = write(dir.resolve("nginx.conf"), """
                 daemon off;
@@ -74,33 +73,10 @@ public final class Proxy implements AutoCloseable {
      * @param config all of it; there {@code PORT} is where it listens
      */
     public static Proxy haproxy(Path dir, String config) {
-        String binary = require("haproxy");
-        int port = freePort();
+        String binary = Prerequisites.program("haproxy", "haproxy").toString();
+        int port = FreePorts.next();
         Path file = write(dir.resolve("haproxy.cfg"), config.replace("PORT", "" + port));
         return new Proxy(port, dir.resolve("out.log"), List.of(binary, "-db", "-f", file.toString()));
-    }
-
-    private static String require(String name) {
-        List<String> found = Stream.of("/usr/sbin/", "/usr/bin/", "/usr/local/sbin/")
-                .map(place -> place + name)
-                .filter(binary -> Files.isExecutable(Path.of(binary)))
-                .toList();
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(found).as(name + ", which this test needs").isNotEmpty();
-        }
-        assumeThat(found)
-                .as(name + " is not installed: nothing says that nodes and clients work behind it")
-                .isNotEmpty();
-        return found.get(0);
-    }
-
-    /** One that nothing listens on now. */
-    public static int freePort() {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static Path write(Path file, String text) {

@@ -8,6 +8,7 @@ import dev.likewise.node.TestCluster;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,7 +33,7 @@ import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.resps.ScanResult;
 
 /** A stock client and real nodes, whose posts are spread over shards and writers. */
-@Timeout(120)
+@Slow
 class JedisTest {
     @TempDir
     Path dir;

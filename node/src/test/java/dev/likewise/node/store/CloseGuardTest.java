@@ -14,9 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class CloseGuardTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CloseGuard guard = new CloseGuard();

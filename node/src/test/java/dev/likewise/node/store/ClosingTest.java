@@ -11,6 +11,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closing while others are at work: they get an exception, and the process lives. */
-@Timeout(120)
+@Slow
 class ClosingTest {
     private static final Subject POST = Subject.post("post");
 

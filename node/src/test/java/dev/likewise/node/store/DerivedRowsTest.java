@@ -14,6 +14,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +116,7 @@ class DerivedRowsTest {
     }
 
     @Test
+    @Slow
     void hundredThousandRandomWritesAgreeWithAModel() {
         SplittableRandom random = new SplittableRandom(42);
         NavigableMap<RegisterKey, StoredRegister> registers = new TreeMap<>();

@@ -8,6 +8,7 @@ import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.store.WritePath.StoreHealth;
 import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -18,12 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that really is full; mounts one, so it needs root. */
 @Tag("privileged")
-@Timeout(120)
+@Slow
 class FullDiskTest {
     private static final int DISK_MIB = 48;
 

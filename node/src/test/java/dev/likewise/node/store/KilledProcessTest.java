@@ -12,6 +12,7 @@ import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.TapOutcome;
+import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,11 +21,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is killed in the middle of its work loses nothing that it had synced. */
-@Timeout(120)
+@Slow
 class KilledProcessTest {
     private static final int ENOUGH = 50;
     private static final HybridTimestamp TIME = HybridTimestamp.ofMicros(1_800_000_000_000_000L);

@@ -8,6 +8,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +52,7 @@ class MemberListsTest {
     }
 
     @Test
+    @Slow
     void readersSeeAllCommitsWhileRowsAreWrittenAndAfterACrashAtAnyWrite() {
         beforeWrite = () -> {
             commitSome();

@@ -12,13 +12,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each event once and in the order of its log, from wherever a consumer goes on. */
-@Tag("untimed")
 class FeedReaderTest {
     private static final int ROUNDS = 60;
 

@@ -18,6 +18,7 @@ import dev.likewise.replication.proto.ShardReport;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.wire.Frames;
+import dev.likewise.testkit.Slow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -88,6 +89,7 @@ class ReportsTest {
     }
 
     @Test
+    @Slow
     void lostDoubledAndReorderedReportsComeToTheSame(TestInfo info) {
         Property.of(info).check(500, random -> {
             Reports.Writer sending = new Reports.Writer();

@@ -10,17 +10,16 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.ReplicaSettings.RetentionSettings;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
+import dev.likewise.testkit.Slow;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The column of a replica that is gone for good is what the registers say, whoever has heard what of it. */
-@Tag("untimed")
 class RetiredColumnsTest {
     private static final long DAY_MICROS = 86_400_000_000L;
 
@@ -119,6 +118,7 @@ class RetiredColumnsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 1_000})
+    @Slow
     void columnsFitWhateverHappensMeanwhile(int pieceRows) {
         for (long seed = 0; seed < 150; seed++) {
             play(new SplittableRandom(seed), cluster(pieceRows));

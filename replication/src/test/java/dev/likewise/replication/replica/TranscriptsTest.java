@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * The stories of {@code transcripts}: what two or three replicas do, step by step. {@code mvn -pl replication -am test
- * -Dtest=TranscriptsTest -Dsurefire.failIfNoSpecifiedTests=false -Dgolden.write=true} tells them anew.
+ * -Dtest=TranscriptsTest -Dgolden.write=true} tells them anew.
  */
 class TranscriptsTest {
     private static final List<ExpectedText> STORIES = ExpectedText.in("transcripts").stream()

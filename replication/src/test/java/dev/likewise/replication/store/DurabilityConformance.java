@@ -11,6 +11,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.crdt.laws.Property;
 import dev.likewise.crdt.laws.Seeded;
+import dev.likewise.testkit.Slow;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,7 @@ abstract class DurabilityConformance extends ForgettingConformance {
     }
 
     @Test
+    @Slow
     void anyCourseOfEventsAgreesWithAPlainModel(TestInfo info) {
         Property.of(info).check(RUNS, random -> {
             store.close();

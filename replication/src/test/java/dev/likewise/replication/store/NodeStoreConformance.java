@@ -28,13 +28,11 @@ import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * What every {@link NodeStore} must do. Extend it and say how a store is made, opened again and crashed; all commits in
  * here keep the driver's contract.
  */
-@Timeout(120)
 public abstract class NodeStoreConformance extends DurabilityConformance {
     private static final int WAIT_SECONDS = 30;
 

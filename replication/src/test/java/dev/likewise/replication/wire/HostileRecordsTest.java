@@ -14,6 +14,7 @@ import dev.likewise.crdt.laws.Seeded;
 import dev.likewise.replication.proto.LogRecord;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
+import dev.likewise.testkit.Slow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,19 +22,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInfo;
 
 /** Bytes that no builder made: refused with an IllegalArgumentException that says why, and with nothing else. */
-@Tag("untimed")
 class HostileRecordsTest {
     private static final ReplicaId A = ReplicaId.of("a", "n", "1");
 
     private record Case(String name, LogRecord.Builder record) {}
 
     @Test
+    @Slow
     void garbledRecordsAreReadOrRefused(TestInfo info) {
         List<Integer> outcomes = new ArrayList<>();
         Property.of(info).check(1_000, random -> {

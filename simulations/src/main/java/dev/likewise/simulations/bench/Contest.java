@@ -106,6 +106,7 @@ final class Contest {
             AtomicLong before = new AtomicLong(sum(cpuNanos(server.pids())));
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
+                    .pollDelay(LONG_REST)
                     .pollInterval(LONG_REST)
                     .until(() -> {
                         long now = sum(cpuNanos(server.pids()));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.simulations.process.Child;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Slow
 class BenchCommandTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
 
@@ -97,7 +100,7 @@ class BenchCommandTest {
 
     @Test
     void aServerThatLacksAnAcknowledgedLikeIsNamed() throws IOException {
-        assumeTrue(Redis.isInstalled(), "needs redis-server");
+        Prerequisites.program("redis-server", "redis-server");
         Plan plan =
                 CommandLine.populateCommand(new Plan(), "--dir=" + data, "--seconds=0.1", "--rounds=1", "--warm-up=0");
         Result result = new Result(Workload.MIXED);

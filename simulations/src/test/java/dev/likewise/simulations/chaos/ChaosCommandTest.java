@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.HistoryFile;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The command on real processes, with faults that need neither root nor tools; all faults are in the tests for root. */
+@Slow
 class ChaosCommandTest {
     @TempDir
     Path directory;
@@ -37,7 +38,6 @@ class ChaosCommandTest {
     }
 
     @Test
-    @Timeout(180)
     void killsPausesAndDelaysBreakNoPromise() throws Exception {
         Path out = directory.resolve("run");
 
@@ -75,7 +75,6 @@ class ChaosCommandTest {
     /** With {@code kill}, the fault's own start must not hide that the node was dead before. */
     @ParameterizedTest
     @ValueSource(strings = {"none", "kill"})
-    @Timeout(90)
     void aNodeThatDiesByItselfIsNamedLastWithItsExitCodeAndItsLog(String faults) throws Exception {
         Path out = directory.resolve("run");
         String arguments = "--seconds 4 --regions us,eu --workload hot --seed 1 --faults " + faults + " --out " + out;

@@ -6,6 +6,7 @@ import dev.likewise.simulations.chaos.Fault.Injected;
 import dev.likewise.simulations.chaos.Stage.Stop;
 import dev.likewise.simulations.chaos.check.Entry.Clocks;
 import dev.likewise.simulations.chaos.check.Recorder;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class NemesisTest {
     @TempDir
     Path directory;

@@ -14,6 +14,7 @@ import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.HistoryFile;
 import dev.likewise.simulations.chaos.check.Observed;
 import dev.likewise.simulations.chaos.check.Recorder;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.EnumSet;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * volumes, from that of {@code -Dimage.previous} if there is one.
  */
 @Tag("containers")
-@Timeout(420)
+@Slow
 class ContainerChaosTest {
     private static final String IMAGE = System.getProperty("likewise.image");
     private static final String PREVIOUS = System.getProperty("likewise.image.previous", "");

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the node's memory stays bounded, slow ones are sent away, and taps go on. What that costs a tap is printed; the figures that were
  * measured in quiet are in {@code docs/benchmarks.md}.
  */
-@Timeout(180)
+@Slow
 class CrowdTest {
     private static final int IDLE = 10_000;
     private static final int SLOW = 1_000;

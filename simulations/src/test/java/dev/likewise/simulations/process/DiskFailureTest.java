@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reason, reads go on, and every like that was acknowledged is there afterwards.
  */
 @Tag("privileged")
-@Timeout(180)
+@Slow
 class DiskFailureTest {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final Duration A_WHILE = Duration.ofSeconds(3);

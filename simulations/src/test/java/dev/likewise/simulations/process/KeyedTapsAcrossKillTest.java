@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Taps with idempotency keys are sent again after a SIGKILL that came anywhere between commit and answer, to the same node and to
  * another region: the same answers, and each counted once (faults 4 and 15).
  */
+@Slow
 class KeyedTapsAcrossKillTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
     private static final int THREADS = 8;

@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An acknowledged like is on disk: SIGKILL at random moments, and it is there after the restart (fault 3). */
+@Slow
 class KilledNodeTest {
     private static final int KILLS = Integer.getInteger("kills", 8);
     private static final long SEED = Long.getLong("seed", 1);

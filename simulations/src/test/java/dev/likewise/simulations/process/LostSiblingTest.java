@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Http;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The victim's frames wait in its own process before they leave. So its last records die with it, and an answer that
  * did not wait for the sibling loses a like. The last round proves that, with {@code acks node}.
  */
+@Slow
 class LostSiblingTest {
     private static final int CLIENTS_PER_NODE = 8;
     private static final int CLIENT_PAUSE_MILLIS = 10;
@@ -93,7 +94,6 @@ class LostSiblingTest {
     }
 
     @Test
-    @Timeout(400)
     void noLikeAnsweredWithRegionIsLostAndTheSiblingServesWithinASecond() throws Exception {
         Round killed = play("sigkill", Like::isOnTwoDisks, victim::kill);
         rejoin();

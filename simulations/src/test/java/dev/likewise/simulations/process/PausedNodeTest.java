@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node whose process is stopped for some seconds, as when its machine is moved, while people tap. What they sent to it waits in
  * sockets; what they did elsewhere meanwhile has to stand.
  */
+@Slow
 class PausedNodeTest {
     private static final int USERS = 50;
     private static final long PAUSE_MILLIS = 4_000;

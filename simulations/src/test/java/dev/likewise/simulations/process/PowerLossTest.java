@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The disk is synced before the answer: a file system that is shut down under the node has every acknowledged like. */
 @Tag("privileged")
+@Slow
 class PowerLossTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int ROUNDS = 3;

@@ -1,14 +1,14 @@
 package dev.likewise.simulations.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Http;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A Prometheus as operators run it scrapes three nodes with the rules of {@code docker/prometheus}: a region is cut off, the
  * alert fires; it is healed, and the alert clears. Only how long a rule waits is another than there: seconds, not minutes.
  */
-@Timeout(240)
+@Slow
 class PrometheusTest {
-    private static final Path TOOL = Path.of("/usr/bin/prometheus");
     private static final Path RULES =
             Path.of(System.getProperty("likewise.root", ".."), "docker/prometheus/rules/likewise.yml");
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -60,7 +58,7 @@ class PrometheusTest {
         nodes.forEach(NodeProcess::awaitReady);
     }
 
-    private void startPrometheus() throws IOException {
+    private void startPrometheus(Path program) throws IOException {
         String rules = Files.readString(RULES);
         String hasty = rules.replaceAll("(?m)^( +for: ).*$", "$13s");
         assertThat(hasty).isNotEqualTo(rules);
@@ -75,13 +73,10 @@ class PrometheusTest {
                   - job_name: likewise
                     static_configs: [{targets: [%s]}]
                 """.formatted(targets));
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         url = "http://127.0.0.1:" + port;
         prometheus = new ProcessBuilder(
-                        TOOL.toString(),
+                        program.toString(),
                         "--config.file=" + home.resolve("prometheus.yml"),
                         "--storage.tsdb.path=" + home.resolve("tsdb"),
                         "--web.listen-address=127.0.0.1:" + port)
@@ -110,14 +105,9 @@ class PrometheusTest {
 
     @Test
     void theAlertOfARegionThatIsCutOffFiresAndClears() throws Exception {
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(TOOL).as("Prometheus, which this test needs").isExecutable();
-        }
-        assumeThat(Files.isExecutable(TOOL))
-                .as("Prometheus is not installed: nothing says that an alert fires in a real one")
-                .isTrue();
+        Path program = Prerequisites.program("prometheus", "prometheus");
         startNodes();
-        startPrometheus();
+        startPrometheus(program);
         await().atMost(PATIENCE).until(() -> up() == nodes.size());
         assertThat(alert()).isEmpty();
 

@@ -1,9 +1,10 @@
 package dev.likewise.simulations.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Prerequisites;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,16 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
  * A recording of 88,160 real taps is played into three nodes, each tap to a random region, while one of them is killed and
  * started again: every region ends with exactly the right count on each post.
  */
+@Slow
 class ReplayAcrossKillTest {
-    private static final Path TRACE = Path.of(System.getProperty("traces", "../shared/traces"), "polis-likes.csv");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final Path trace = Prerequisites.trace("polis-likes.csv");
 
     @TempDir
     Path home;
 
     @Test
     void everyCountIsExactThoughOneRegionIsKilledInTheMiddle() throws Exception {
-        assumeThat(TRACE).as("the traces are not here; give -Dtraces=").isRegularFile();
         String post = mostTapped();
         long half = taps().filter(line -> line.contains("," + post + ",")).count() / 2;
         List<NodeProcess> nodes =
@@ -54,13 +56,13 @@ class ReplayAcrossKillTest {
     }
 
     private Child replay(List<NodeProcess> nodes) {
-        List<String> arguments = new ArrayList<>(List.of("replay", TRACE.toString()));
+        List<String> arguments = new ArrayList<>(List.of("replay", trace.toString()));
         nodes.forEach(node -> arguments.add("--url=" + node.url()));
         arguments.addAll(List.of("--spread=random", "--rate=max", "--verify", "--timeout=120s", "--json"));
         return Child.run(home.resolve("replay.log"), arguments);
     }
 
-    private static String mostTapped() throws IOException {
+    private String mostTapped() throws IOException {
         Map<String, Integer> taps = new HashMap<>();
         taps().forEach(line -> taps.merge(line.split(",", -1)[2], 1, Integer::sum));
         return taps.entrySet().stream()
@@ -69,7 +71,7 @@ class ReplayAcrossKillTest {
                 .getKey();
     }
 
-    private static Stream<String> taps() throws IOException {
-        return Files.readAllLines(TRACE).stream().skip(1);
+    private Stream<String> taps() throws IOException {
+        return Files.readAllLines(trace).stream().skip(1);
     }
 }

@@ -4,6 +4,7 @@ import static dev.likewise.simulations.process.StrictClient.ANY_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Slow;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * knows only its own keys, and closes idle connections without notice. So the clients then do what the operator of such
  * a version must do: they use one node of a region, and leave it before it stops.
  */
+@Slow
 class RollingRestartTest {
     private static final String OLD = System.getProperty("upgrade.from", "");
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.replication.replica.ReplicaSettings;
-import org.junit.jupiter.api.Tag;
+import dev.likewise.testkit.Slow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults in counting that systems of this kind had, each tried on a small cluster with all laws on. */
-@Tag("untimed")
 class CountingCasesTest {
     @Test
     void acknowledgedTapsAreCountedWithoutAnyFault() {
@@ -58,6 +57,7 @@ class CountingCasesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Slow
     void lostAnswersAndRetriesElsewhereCountEachUserOnce(long seed) {
         Plan.Work nothingArrives = new Plan.Work(0, 1, 1, 100, 0, 100, 0, 70, 100, 1, 0, Plan.Talk.NONE);
         Cluster cluster = new Cluster(Plan.calm(3).with(nothingArrives, 0), seed);
@@ -72,6 +72,7 @@ class CountingCasesTest {
 
     @ParameterizedTest
     @EnumSource(Crashes.Point.class)
+    @Slow
     void deathAtEveryPointOfACommitLosesAndDoublesNothing(Crashes.Point point) {
         for (int passage = 0; passage < 40; passage++) {
             Cluster cluster = Cluster.connected(Plan.calm(3));
@@ -91,6 +92,7 @@ class CountingCasesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 47, 48, 49, 50, 51, 52, 95, 96, 97, 98, 99, 100, 150, 200, 1_000})
+    @Slow
     void twoFullRegionsMeetAroundEveryLimit(int limit) {
         for (int other : new int[] {1, 100, 1_000}) {
             meet(new ReplicaSettings(500_000, limit, other, 300, 300, other));

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.simulations.sim.Counters.Counter;
 import dev.likewise.simulations.sim.Simulation.Course;
-import org.junit.jupiter.api.Tag;
+import dev.likewise.testkit.Slow;
 import org.junit.jupiter.api.Test;
 
 /** Schedules in which disks are lost, rolled back, restored and copied, and replicas retired. */
-@Tag("untimed")
+@Slow
 class DisastersTest {
     private static final long SEEDS = 60;
 

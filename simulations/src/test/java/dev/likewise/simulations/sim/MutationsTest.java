@@ -2,9 +2,9 @@ package dev.likewise.simulations.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Slow;
 import java.util.Arrays;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A law guards something only if it can be broken: each broken rule must be noticed, and within few seeds or by its
  * scenario. Those that need more seeds are tried by {@code likewise sim --mutations}.
  */
-@Tag("untimed")
+@Slow
 class MutationsTest {
     @ParameterizedTest
     @MethodSource("quick")

@@ -6,18 +6,16 @@ import dev.likewise.simulations.sim.Simulation.Course;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random schedules. {@code -Dsim.seeds=N} runs more of them, {@code -Dsim.first=S} others. */
-@Tag("untimed")
+/** Random schedules: 25 seeds, or 500 in the full profile. {@code -Dsim.seeds=N} and {@code -Dsim.first=S} choose others. */
 class SwarmTest {
     @Test
     void allLawsHoldInAFixedSetOfSchedules() {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(told, true, StandardCharsets.UTF_8);
         boolean held =
-                new Swarm(out).run(Long.getLong("sim.first", 1), Long.getLong("sim.seeds", 500), Long.MAX_VALUE, 0);
+                new Swarm(out).run(Long.getLong("sim.first", 1), Long.getLong("sim.seeds", 25), Long.MAX_VALUE, 0);
         assertThat(held).as(told.toString(StandardCharsets.UTF_8)).isTrue();
         System.out.print(told.toString(StandardCharsets.UTF_8));
     }

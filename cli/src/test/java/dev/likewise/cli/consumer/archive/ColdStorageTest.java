@@ -22,6 +22,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.testkit.Slow;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -54,7 +55,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,7 +64,7 @@ import picocli.CommandLine;
  * {@code archive}, and {@code import} from an archive, with real nodes. {@code -Dkills=N} sets how often the first test
  * kills the archiver in each of its three parts, and {@code -Dseed=N} chooses its taps and the points of the kills.
  */
-@Timeout(600)
+@Slow
 class ColdStorageTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
     private static final int POSTS = 6;

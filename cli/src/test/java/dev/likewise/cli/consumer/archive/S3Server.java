@@ -1,20 +1,16 @@
 package dev.likewise.cli.consumer.archive;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Prerequisites;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -29,22 +25,11 @@ final class S3Server implements AutoCloseable {
 
     /** Skips the test if {@code minio} is not installed. */
     S3Server(Path dir) throws IOException {
-        Optional<Path> minio = Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, "minio"))
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(minio.isPresent(), "needs minio");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
-        }
+        Path minio = Prerequisites.program("minio", "minio-server from conda-forge");
+        endpoint = URI.create("http://127.0.0.1:" + FreePorts.next());
         Files.createDirectories(dir);
         ProcessBuilder builder = new ProcessBuilder(
-                        minio.get().toString(),
-                        "server",
-                        "--quiet",
-                        "--address",
-                        endpoint.getAuthority(),
-                        dir + "/data")
+                        minio.toString(), "server", "--quiet", "--address", endpoint.getAuthority(), dir + "/data")
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile());
         builder.environment()

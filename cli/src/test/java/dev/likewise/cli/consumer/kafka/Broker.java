@@ -2,10 +2,9 @@ package dev.likewise.cli.consumer.kafka;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,7 +24,7 @@ public final class Broker implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final Path directory;
-    private final int port = freePort();
+    private final int port = FreePorts.next();
     private JavaProcess process;
 
     /**
@@ -63,7 +61,7 @@ public final class Broker implements AutoCloseable {
                     log.cleaner.backoff.ms=500
                     log.cleaner.dedupe.buffer.size=8388608
                     log.index.size.max.bytes=262144
-                    """.formatted(port, freePort(), directory.resolve("data")) + String.join("\n", settings));
+                    """.formatted(port, FreePorts.next(), directory.resolve("data")) + String.join("\n", settings));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -141,19 +139,5 @@ public final class Broker implements AutoCloseable {
     @Override
     public void close() {
         kill();
-    }
-
-    /** A port below those that the system gives to clients, so that none takes it while the broker is dead. */
-    public static int freePort() {
-        for (int attempt = 1; ; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException e) {
-                if (attempt == 100) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        }
     }
 }

@@ -8,6 +8,8 @@ import dev.likewise.cli.Main;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two sinks, a broker and the example consumer of docs/examples are processes. Users tap in two regions, and the test
  * kills one process after the other at random moments. For the long run: {@code "-Dtest.args=-Dkills=100"}.
  */
+@Slow
 class KillTest {
     private static final int KILLS = Integer.getInteger("kills", 4);
     private static final long SEED = Long.getLong("seed", System.nanoTime());
@@ -241,7 +244,7 @@ class KillTest {
 
     private final class SinkProcess {
         private final String name;
-        private final String metrics = "127.0.0.1:" + Broker.freePort();
+        private final String metrics = "127.0.0.1:" + FreePorts.next();
         private int disk;
         private JavaProcess process;
 

@@ -2,8 +2,9 @@ package dev.likewise.cli.consumer.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,26 +18,20 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A real PostgreSQL. Without one on this machine the test is skipped; in CI it fails. */
+/** A real PostgreSQL. The test is skipped if none is installed. */
 final class Postgres implements AutoCloseable {
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
     private final Path programs;
     private final Path data;
-    private final int port = Broker.freePort();
+    private final int port = FreePorts.next();
 
     /** @param temporary a directory of the test, directly in the system's temporary directory */
     Postgres(Path temporary) throws IOException {
-        Optional<Path> found = programs();
-        if ("true".equals(System.getenv("CI"))) {
-            assertThat(found).as("PostgreSQL's initdb").isPresent();
-        }
-        assumeTrue(found.isPresent(), "PostgreSQL is not installed");
-        programs = found.orElseThrow();
+        programs = programs();
         data = Files.createDirectory(temporary.resolve("postgres"));
         if (ROOT) {
             Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx--x--x"));
@@ -53,16 +48,12 @@ final class Postgres implements AutoCloseable {
     }
 
     /** Debian keeps the server's programs off the path, in a directory for each version. */
-    private static Optional<Path> programs() {
-        File[] versions = new File("/usr/lib/postgresql").listFiles();
-        return Stream.concat(
-                        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                                .map(Path::of),
-                        Stream.ofNullable(versions)
-                                .flatMap(Stream::of)
-                                .map(version -> version.toPath().resolve("bin")))
-                .filter(bin -> Files.isExecutable(bin.resolve("initdb")))
-                .findFirst();
+    private static Path programs() {
+        Path[] versions = Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
+                .flatMap(Stream::of)
+                .map(version -> version.toPath().resolve("bin"))
+                .toArray(Path[]::new);
+        return Prerequisites.program("initdb", "postgresql", versions).getParent();
     }
 
     private void run(String program, String... arguments) throws IOException {

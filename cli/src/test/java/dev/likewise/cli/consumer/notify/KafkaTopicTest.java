@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.consumer.kafka.Broker;
 import dev.likewise.cli.consumer.kafka.JavaProcess;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a real broker. */
+@Slow
 class KafkaTopicTest {
     private static final String TOPIC = "notifications";
 

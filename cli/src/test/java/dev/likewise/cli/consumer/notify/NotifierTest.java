@@ -12,6 +12,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules, on virtual time. Ann is the author. */
+@Slow
 class NotifierTest {
     @TempDir
     Path dir;

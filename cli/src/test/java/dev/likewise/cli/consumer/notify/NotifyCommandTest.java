@@ -11,10 +11,11 @@ import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.client.HttpAnswer;
 import dev.likewise.cli.client.HttpCall;
 import dev.likewise.cli.client.HttpPool;
-import dev.likewise.cli.consumer.kafka.Broker;
 import dev.likewise.cli.consumer.kafka.JavaProcess;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.FreePorts;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command in a process of its own, with real nodes and a real receiver. */
+@Slow
 class NotifyCommandTest {
     @TempDir
     Path dir;
@@ -118,7 +120,7 @@ class NotifyCommandTest {
                 awaitThat(notify, () -> notify.log().contains("the receiver answers 503"));
             }
             receiver.status = call -> 204;
-            String metrics = "127.0.0.1:" + Broker.freePort();
+            String metrics = "127.0.0.1:" + FreePorts.next();
             try (JavaProcess notify = start(dir, options + " --metrics " + metrics)) {
                 awaitThat(notify, () -> receiver.taken.toString().contains("bob"));
                 Set<String> shown = metricsIn(send("http://" + metrics, HttpCall.of("GET", "metrics")));

@@ -3,6 +3,7 @@ package dev.likewise.cli.consumer.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random taps, and a notifier that is killed at random points: between two batches, within a batch, and just after a delivery. A plain model
  * says what the receiver must have at the end. {@code -Dseeds=200} makes a long run.
  */
+@Slow
 class RestartsTest {
     private static final int LIMIT = 8;
     private static final Rules.Policy POLICY =

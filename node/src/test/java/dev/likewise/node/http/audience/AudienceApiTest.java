@@ -11,6 +11,7 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One real node that checks tokens. */
+@Slow
 class AudienceApiTest {
     private static final String OWN_VIEW = "{\"post\":\"p\"}\n";
 

@@ -18,6 +18,7 @@ import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.disk.Trees;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real regions, asked by HTTP. */
+@Slow
 class AudienceInRegionsTest {
     private static final String POST = "hit";
     private static final List<String> REGIONS = List.of("us", "eu", "ap");

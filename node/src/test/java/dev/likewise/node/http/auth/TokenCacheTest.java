@@ -10,6 +10,7 @@ import dev.likewise.node.http.auth.TokenCache.TokenDigest;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.security.WatchedFiles;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +108,7 @@ class TokenCacheTest {
     }
 
     @Test
+    @Slow
     void manyTokensDoNotFillTheMemory() throws Exception {
         String longest = "u".repeat(100);
         for (int i = 0; i < 30_000; i++) {

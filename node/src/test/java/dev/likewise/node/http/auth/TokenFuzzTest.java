@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.jwk.JWKSet;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens with a few characters changed: none of them is believed, and nothing else happens. */
+@Slow
 class TokenFuzzTest {
     private static final int MUTANTS = 24_000;
     private static final String ALPHABET =

@@ -1,0 +1,39 @@
+package dev.likewise.testkit;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Chooses ports for servers that cannot bind port 0. Thread-safe.
+ *
+ * <p>A port from the kernel's ephemeral range could be taken by any socket of the other test JVM before the server binds
+ * it. Each JVM therefore has its own range below the ephemeral one.
+ */
+public final class FreePorts {
+    private static final int RANGE_SIZE = 5_000;
+    private static final int RANGE_START = 10_000 + RANGE_SIZE * (Integer.getInteger("test.fork", 0) % 2);
+    private static final AtomicInteger NEXT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(RANGE_SIZE));
+
+    private FreePorts() {}
+
+    /**
+     * Returns a TCP port on which nothing listens at 127.0.0.1.
+     *
+     * @throws IllegalStateException if the whole range is in use
+     */
+    public static int next() {
+        for (int attempt = 0; attempt < RANGE_SIZE; attempt++) {
+            int port = RANGE_START + NEXT.getAndIncrement() % RANGE_SIZE;
+            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return probe.getLocalPort();
+            } catch (IOException inUse) {
+                // Try the next port.
+            }
+        }
+        throw new IllegalStateException("no free port among the " + RANGE_SIZE + " from " + RANGE_START);
+    }
+}

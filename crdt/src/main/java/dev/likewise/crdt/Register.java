@@ -13,8 +13,8 @@ package dev.likewise.crdt;
  * @param present whether the member is in the set
  * @param credits how much each replica has counted; the sum is the {@link #weight}
  * @param since when the member joined the set; a repeated like does not change it. In an absent register it is the
- *     stamp's time. It travels with the stamp and never decides a merge. The canonical form omits it, because older
- *     nodes do not keep it and must compute the same digests.
+ *     stamp's time. The writer sets it and it travels with the stamp, so it never decides a merge, and all replicas
+ *     that hold one stamp hold the same date.
  * @param body {@link Body#NONE} for a like; a tombstone has no bytes
  */
 public record Register(Stamp stamp, boolean present, Credits credits, HybridTimestamp since, Body body) {
@@ -30,6 +30,7 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
     // The flags of the canonical form.
     private static final int PRESENT = 1;
     private static final int WITH_BODY = 2;
+    private static final int WITH_SINCE = 4;
 
     /** A register whose {@code since} is the time of its stamp. */
     public Register(Stamp stamp, boolean present, Credits credits) {
@@ -118,7 +119,11 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
 
     void writeTo(Canonical.Output out) {
         out.stamp(stamp);
-        out.unsigned((present ? PRESENT : 0) | (body.isNone() ? 0 : WITH_BODY));
+        boolean withSince = !since.equals(stamp.time());
+        out.unsigned((present ? PRESENT : 0) | (body.isNone() ? 0 : WITH_BODY) | (withSince ? WITH_SINCE : 0));
+        if (withSince) {
+            out.fixed64(since.packed());
+        }
         credits.writeTo(out);
         if (!body.isNone()) {
             body.writeTo(out);
@@ -128,9 +133,12 @@ public record Register(Stamp stamp, boolean present, Credits credits, HybridTime
     static Register readFrom(Canonical.Input in) {
         Stamp stamp = in.stamp();
         long flags = in.unsigned();
-        in.require((flags & ~(PRESENT | WITH_BODY)) == 0, "an unknown flag");
+        in.require((flags & ~(PRESENT | WITH_BODY | WITH_SINCE)) == 0, "an unknown flag");
+        boolean withSince = (flags & WITH_SINCE) != 0;
+        HybridTimestamp since = withSince ? new HybridTimestamp(in.fixed64()) : stamp.time();
+        in.require(!withSince || !since.equals(stamp.time()), "a date that repeats the time of the stamp");
         Credits credits = Credits.readFrom(in);
         Body body = (flags & WITH_BODY) == 0 ? Body.NONE : Body.readFrom(in);
-        return new Register(stamp, (flags & PRESENT) != 0, credits, stamp.time(), body);
+        return new Register(stamp, (flags & PRESENT) != 0, credits, since, body);
     }
 }

@@ -47,6 +47,7 @@ class GoldenFilesTest {
                     "edge",
                     entry("never", Register.NEVER),
                     entry("like", new Register(EARLY, true, Credits.of(EU, 1))),
+                    entry("repeated-like", new Register(LATE, true, Credits.of(EU, 1), EARLY.time())),
                     entry("tombstone", new Register(LATE, false, Credits.NONE)),
                     entry("tombstone-of-two", new Register(LATE, false, BOTH)),
                     entry(
@@ -60,13 +61,10 @@ class GoldenFilesTest {
                     entry("comment", COMMENT),
                     entry(
                             "judged-comment",
-                            withoutSince(Comment.judge(Status.FILTERED)
-                                    .apply(COMMENT, LATE)
-                                    .orElseThrow())),
+                            Comment.judge(Status.FILTERED).apply(COMMENT, LATE).orElseThrow()),
                     entry(
                             "deleted-comment",
-                            withoutSince(
-                                    Comment.delete("ann").apply(COMMENT, LATE).orElseThrow())),
+                            Comment.delete("ann").apply(COMMENT, LATE).orElseThrow()),
                     entry("final-tombstone", new Register(LATE, false, Credits.NONE, LATE.time(), Body.ERASED))),
             GoldenFile.of(
                     Canonical.CREDITS,
@@ -127,12 +125,6 @@ class GoldenFilesTest {
                                                     List.of("eu.example:7001", "[::1]:7001"),
                                                     List.of("http://eu.example:8080"),
                                                     false)))));
-
-    /** The canonical form leaves out {@link Register#since}. */
-    private static Register withoutSince(Register register) {
-        return new Register(
-                register.stamp(), true, register.credits(), register.stamp().time(), register.body());
-    }
 
     @BeforeAll
     static void writeIfAsked() throws IOException {

@@ -153,6 +153,7 @@ public final class Values {
             credits = credits.plus(REPLICA.draw(random).forKind(kind), (int) missing);
         }
         Body body = random.coin() ? Body.NONE : BODY.draw(random);
-        return new Register(stamp, present, credits, stamp.time(), present ? body : body.removed());
+        HybridTimestamp since = present ? HybridTimestamp.min(STAMP.draw(random).time(), stamp.time()) : stamp.time();
+        return new Register(stamp, present, credits, since, present ? body : body.removed());
     }
 }

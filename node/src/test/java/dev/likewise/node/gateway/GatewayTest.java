@@ -23,6 +23,7 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -112,6 +113,26 @@ class GatewayTest {
         assertThat(call(a.httpAddress(), "POST", "/v1/posts/p/likes", all.get(6), "")
                         .status())
                 .isEqualTo(421);
+    }
+
+    @Test
+    void aRepeatedLikeKeepsItsDateInTheListOfLikers() throws Exception {
+        cells.cell("a", "us");
+        Gateway gateway = cells.gateway("us");
+        like(gateway, "p", "ann");
+        String date = dateOfOnlyLiker(gateway);
+
+        await().atMost(LIMIT)
+                .until(() ->
+                        Clock.systemUTC().instant().isAfter(Instant.parse(date).plusMillis(2)));
+        like(gateway, "p", "ann");
+
+        assertThat(dateOfOnlyLiker(gateway)).isEqualTo(date);
+    }
+
+    private static String dateOfOnlyLiker(Gateway gateway) throws Exception {
+        Answer list = call(gateway.httpAddress(), "GET", "/v1/posts/p/likers", "x", "");
+        return list.json().list("likers").get(0).text("at");
     }
 
     @Test

@@ -204,17 +204,11 @@ final class Comparison implements AutoCloseable {
             Register held = step.register(row.key()).register();
             if (rules.isMissed(row.register(), held) && counting.merge(step, row.key(), row.register(), applied)) {
                 found.repaired.add(row.key());
-            } else if (row.register().stamp().equals(held.stamp()) && !isSame(row.register(), held)) {
+            } else if (row.register().stamp().equals(held.stamp())
+                    && !row.register().equals(held)) {
                 found.irreparable.add(row.key());
             }
         }
-    }
-
-    /** Ignores {@link Register#since}, because peers of older versions do not keep it. */
-    private static boolean isSame(Register one, Register other) {
-        return one.present() == other.present()
-                && one.credits().equals(other.credits())
-                && one.body().equals(other.body());
     }
 
     private void endBucketIfDone() {

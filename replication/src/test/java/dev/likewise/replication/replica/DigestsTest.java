@@ -750,4 +750,19 @@ class DigestsTest implements TestCluster.Listener {
 
         assertThat(found(A)).contains("1 differ under the same stamp");
     }
+
+    @Test
+    void aDateThatDiffersUnderTheSameStampIsReported() {
+        twoWithLikes();
+        Register held = cluster.get(B).register(key(33));
+        HybridTimestamp earlier = HybridTimestamp.ofMicros(held.since().micros() - 1);
+        plant(B, key(33), StoredRegister.of(new Register(held.stamp(), true, held.credits(), earlier), 0));
+
+        digest();
+
+        assertThat(faults).extracting(At::replica).containsExactlyInAnyOrder(A, B);
+        for (ReplicaId at : List.of(A, B)) {
+            assertThat(found(at)).contains("1 differ under the same stamp, which nothing can repair, of p3");
+        }
+    }
 }

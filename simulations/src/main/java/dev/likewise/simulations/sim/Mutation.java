@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.crdt.Register;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -25,6 +26,7 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
+import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.simulations.sim.Simulation.Course;
 import java.util.List;
 import java.util.NavigableMap;
@@ -88,6 +90,13 @@ enum Mutation {
         @Override
         Outcome outcome(Outcome outcome, ReplicaId self) {
             return with(outcome, commit -> overwritten(commit, self));
+        }
+    },
+    /** A repeated like from another replica is stored with the time of its stamp as its date. */
+    DATE_NOT_REPLICATED(null) {
+        @Override
+        Outcome outcome(Outcome outcome, ReplicaId self) {
+            return with(outcome, commit -> withoutDates(commit, self));
         }
     },
     /** The applied vector moves, but the record and its rows are not written. */
@@ -505,6 +514,28 @@ enum Mutation {
                 outcome.faults(),
                 outcome.tally(),
                 outcome.unfinished());
+    }
+
+    private static Commit withoutDates(Commit commit, ReplicaId self) {
+        List<Commit.RegisterWrite> registers = commit.registers().stream()
+                .map(write -> {
+                    Register right = write.after().register();
+                    if (!right.present() || right.stamp().replica().equals(self)) {
+                        return write;
+                    }
+                    Register wrong = new Register(
+                            right.stamp(), true, right.credits(), right.stamp().time(), right.body());
+                    return new Commit.RegisterWrite(write.key(), write.before(), StoredRegister.of(wrong, 0));
+                })
+                .toList();
+        return new Commit(
+                commit.shard(),
+                registers,
+                commit.columns(),
+                commit.records(),
+                commit.trims(),
+                commit.stage(),
+                commit.state());
     }
 
     private static Commit overwritten(Commit commit, ReplicaId self) {

@@ -107,6 +107,7 @@ final class Story {
                         .append(amount));
         return (register.present() ? "liked" : "unliked") + "@"
                 + time(register.stamp().time()) + name(register.stamp().replica()) + "{" + credits + "}"
+                + (register.since().equals(register.stamp().time()) ? "" : " since " + time(register.since()))
                 + (register.body().isNone() ? "" : " " + register.body());
     }
 

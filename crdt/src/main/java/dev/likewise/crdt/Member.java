@@ -28,14 +28,11 @@ public record Member(
     private static final Comparator<Member> BY_ADDRESS_AGE = Comparator.comparingLong(Member::addressVersion)
             .thenComparing(Member::gossip, BY_TEXT)
             .thenComparing(Member::http, BY_TEXT)
-            // An older version passes an entry on without its cell.
-            .thenComparing(member -> !member.cell.equals(MAIN_CELL))
             .thenComparing(Member::cell);
 
     // The flags of the canonical form.
     private static final int RETIRED = 1;
     private static final int LEFT = 2;
-    private static final int WITH_CELL = 4;
 
     /** A member of the {@link #MAIN_CELL}. */
     public Member(long addressVersion, List<String> gossip, List<String> http, boolean retired) {
@@ -75,11 +72,8 @@ public record Member(
         out.unsigned(addressVersion);
         writeTexts(out, gossip);
         writeTexts(out, http);
-        boolean withCell = !cell.equals(MAIN_CELL);
-        out.unsigned((retired ? RETIRED : 0) | (left ? LEFT : 0) | (withCell ? WITH_CELL : 0));
-        if (withCell) {
-            out.text(cell);
-        }
+        out.unsigned((retired ? RETIRED : 0) | (left ? LEFT : 0));
+        out.text(cell);
     }
 
     private static void writeTexts(Canonical.Output out, List<String> texts) {
@@ -92,9 +86,8 @@ public record Member(
         List<String> gossip = in.texts();
         List<String> http = in.texts();
         long flags = in.unsigned();
-        in.require((flags & ~(RETIRED | LEFT | WITH_CELL)) == 0, "an unknown flag");
-        String cell = (flags & WITH_CELL) == 0 ? MAIN_CELL : in.text();
-        in.require((flags & WITH_CELL) == 0 || !cell.equals(MAIN_CELL), "a cell that needs no name");
+        in.require((flags & ~(RETIRED | LEFT)) == 0, "an unknown flag");
+        String cell = in.text();
         return new Member(version, gossip, http, (flags & RETIRED) != 0, cell, (flags & LEFT) != 0);
     }
 }

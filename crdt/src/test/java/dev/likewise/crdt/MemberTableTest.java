@@ -29,8 +29,7 @@ class MemberTableTest {
     @Test
     void aCellLeavesWithAllItsMembersAndNeverComesBack() {
         Member ofB = new Member(2, MOVED.gossip(), MOVED.http(), false, "b", false);
-        // An older version passes the entry on without its cell.
-        MemberTable both = MemberTable.EMPTY.with(EU, BEFORE).with(US, ofB).with(US, MOVED);
+        MemberTable both = MemberTable.EMPTY.with(EU, BEFORE).with(US, ofB);
 
         MemberTable apart = MemberTable.merge(both.without("b"), both);
 

@@ -84,7 +84,7 @@ public final class Gossip {
         this.views = views;
         this.driver = driver;
         this.region = region;
-        this.run = jitter.nextLong() | 1;
+        this.run = jitter.nextLong();
         this.handshake = new Handshake(settings, self, run);
         this.dialler = new Dialler(settings, jitter);
         this.links = new Links(self);

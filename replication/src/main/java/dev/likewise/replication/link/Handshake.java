@@ -19,7 +19,7 @@ final class Handshake {
     private final ReplicaId self;
     private final long run;
 
-    /** @param run this run's number, not 0 */
+    /** @param run this run's number */
     Handshake(GossipSettings settings, ReplicaId self, long run) {
         this.settings = settings;
         this.self = self;
@@ -52,7 +52,7 @@ final class Handshake {
                             + ", spread " + placement.spread() + "); these are fixed when a cluster is created");
         }
         ReplicaId peer = ReplicaId.parse(hello.getReplica());
-        if (peer.equals(self) && hello.getRun() != run && hello.getRun() != 0) {
+        if (peer.equals(self) && hello.getRun() != run) {
             return refused(Refusal.Code.COPY, copy(self));
         }
         if (peer.equals(self)) {

@@ -104,11 +104,9 @@ final class Arrival {
     }
 
     private static boolean isLevelWith(Region.Sibling sibling) {
-        if (sibling.heard.getNumber() == 0) {
-            // A Standing comes before the second report. Without one this is an older version, which gives no receipts.
-            return sibling.reports > 1;
-        }
-        return !sibling.heard.getYouLag()
+        // Only its first Standing tells whether this node lags.
+        return sibling.heard.getNumber() > 0
+                && !sibling.heard.getYouLag()
                 && sibling.receipts.map(ReceiptExchange::isComplete).orElse(true);
     }
 }

@@ -19,9 +19,8 @@ import java.util.function.Supplier;
 /**
  * Copies all receipts over the link to one sibling, in both directions, one page at a time.
  *
- * <p>Receipts normally travel in records. But a snapshot skips records, a node that knows no sibling leaves receipts
- * out, and older versions ignore them. So a node fetches the receipts of each sibling once, and again after each
- * snapshot.
+ * <p>Receipts normally travel in records. But a snapshot skips records, and a node that knows no sibling leaves
+ * receipts out. So a node fetches the receipts of each sibling once, and again after each snapshot.
  */
 public final class ReceiptExchange {
     /** A page that has not come, or that the disk did not take, is asked for again after this time. */

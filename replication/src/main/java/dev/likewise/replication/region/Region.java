@@ -96,7 +96,7 @@ public final class Region {
     /**
      * A sibling whose link is up.
      *
-     * @param serving whether it takes taps; false for a version that cannot be a home
+     * @param serving whether it takes taps
      * @param inSync whether it has all records of this node that are older than {@code acks-timeout}
      */
     public record SiblingStatus(String replica, boolean serving, boolean inSync) {}
@@ -124,7 +124,6 @@ public final class Region {
         Standing said = Standing.getDefaultInstance();
         long saidAt;
         long lastVisitId;
-        long reports;
         List<PeerView> views = List.of();
         Optional<ReceiptExchange> receipts = Optional.empty();
         boolean inSync;
@@ -196,9 +195,7 @@ public final class Region {
 
     private void catchUp(Now now) {
         for (Sibling sibling : siblings.values()) {
-            if (sibling.heard.getNumber() > 0) {
-                sibling.receipts.ifPresent(exchange -> exchange.tick(now, sibling.views));
-            }
+            sibling.receipts.ifPresent(exchange -> exchange.tick(now, sibling.views));
         }
         if (arrival.isPresent() && arrival.get().tick(now, host.views(), siblings)) {
             arrival = Optional.empty();
@@ -373,7 +370,6 @@ public final class Region {
         }
         sibling.clockOffsetMicros = clockOffsetMicros;
         sibling.views = views;
-        sibling.reports++;
         for (ShardView own : host.views()) {
             shards.get(own.shard()).ended(own.applied().of(self), now.ticks());
             PeerView view = views.get(own.shard());

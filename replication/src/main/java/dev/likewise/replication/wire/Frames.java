@@ -347,7 +347,7 @@ public final class Frames {
                 .addAllGossip(member.gossip())
                 .addAllHttp(member.http())
                 .setRetired(member.retired())
-                .setCell(member.cell().equals(Member.MAIN_CELL) ? "" : member.cell())
+                .setCell(member.cell())
                 .setLeft(member.left())
                 .build();
     }
@@ -363,7 +363,7 @@ public final class Frames {
                             addresses(entry.getGossipList()),
                             addresses(entry.getHttpList()),
                             entry.getRetired(),
-                            entry.getCell().isEmpty() ? Member.MAIN_CELL : entry.getCell(),
+                            entry.getCell(),
                             entry.getLeft()));
         }
         return merged;

@@ -187,14 +187,14 @@ class ArrivalTest {
     }
 
     @Test
-    void anOlderVersionIsNotAskedForReceipts() {
+    void itWaitsForTheFirstStandingOfTheSibling() {
+        node.complete = true;
         region.up(now(), SIBLING, true, sent::add, report(NOTHING));
-        pass(1);
-        assertThat(over).isNull();
         region.reported(now(), SIBLING, report(NOTHING), 0);
         pass(1);
+        assertThat(over).isNull();
+        standing(false);
         assertThat(over).isEmpty();
-        assertThat(asked()).isEmpty();
     }
 
     @Test

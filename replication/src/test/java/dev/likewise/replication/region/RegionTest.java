@@ -354,7 +354,7 @@ class RegionTest {
     }
 
     @Test
-    void aSiblingOfTheVersionBeforeIsASecondDiskButNoHome() {
+    void aSiblingIsASecondDiskButNoHomeBeforeItsFirstStanding() {
         region.up(at(0), B, true, frame -> {}, upToDate());
         tap(0, "u");
         region.acknowledged(at(1), B, 0, has(1));

@@ -134,20 +134,6 @@ class BridgeheadsTest {
     }
 
     @Test
-    void nothingIsLeftToANodeOfTheVersionBefore() {
-        TestReplica old = all.add(EU1, new Rules() {
-            @Override
-            boolean passesOn(boolean fromAnotherRegion) {
-                return false;
-            }
-        });
-        old.isOldVersion = true;
-        start(AP, EU2);
-        like();
-        cluster.assertAgreement();
-    }
-
-    @Test
     void bridgeheadKeepsToTheWindowAndSendsAgain() {
         cluster.add(new TestReplica(EU1, NARROW, new Rules()));
         start(AP, EU2);

@@ -21,7 +21,6 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** One replica of one shard on a store in memory: a driver that commits and syncs each step before its effects. */
@@ -31,9 +30,6 @@ final class TestReplica {
 
     /** What it says of itself in reports. */
     boolean hasMetAll = true;
-
-    /** Whether its reports name no siblings, as those of a version without bridgeheads. */
-    boolean isOldVersion;
 
     /** How many registers it has read of its store so far. */
     long registersRead;
@@ -159,7 +155,7 @@ final class TestReplica {
                 ForkTips.NONE,
                 store.members().retired(),
                 hasMetAll,
-                isOldVersion ? Set.of() : view.passesTo());
+                view.passesTo());
     }
 
     ShardReader reader() {

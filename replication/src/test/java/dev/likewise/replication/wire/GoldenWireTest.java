@@ -48,7 +48,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes that other versions have written and must stay readable. A line of hexadecimal digits that changes is a change
+ * The bytes that later versions must be able to read. A line of hexadecimal digits that changes is a change
  * of format and needs a new version; see {@code ExpectedText} for how the files are written.
  */
 class GoldenWireTest {

@@ -58,7 +58,6 @@ public final class Node implements AutoCloseable {
 
     private Node(NodeConfig config, Optional<LocalRegions> regions) {
         this.regions = regions;
-        config.warnings().forEach(LOG::warn);
         replacing.lock();
         try {
             NodeInstance first = NodeInstance.start(config, regions, this::ended);

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param asOf every region's acknowledged taps before this time are included in the counts
  * @param behind regions that the node heard nothing from lately
  * @param lagMillis age of the counts, by region
- * @param acks the setting: {@code region} or {@code node}; empty from a version without it
+ * @param acks the setting: {@code region} or {@code node}
  * @param durability what a tap that this node writes now can expect: {@code region} or {@code node}
  * @param siblings the other nodes of the region whose link is up
  * @param unsentRecords own records that no peer confirmed

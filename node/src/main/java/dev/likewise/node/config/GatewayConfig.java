@@ -111,7 +111,7 @@ public final class GatewayConfig {
     private final NodeConfig shared;
     private final SortedMap<String, String> effective = new TreeMap<>();
 
-    private GatewayConfig(Map<String, Given> given, List<String> warnings) {
+    private GatewayConfig(Map<String, Given> given) {
         this.given = given;
         Map<String, Given> ofNode = new TreeMap<>(given);
         Map<String, List<?>> values = new TreeMap<>();
@@ -123,7 +123,7 @@ public final class GatewayConfig {
                 .forEach(some ->
                         some.forEach((name, value) -> ofNode.putIfAbsent(name, new Given(List.of(value), name))));
         own = NodeConfig.part(GatewaySettings.class, values);
-        shared = new NodeConfig(ofNode, warnings);
+        shared = new NodeConfig(ofNode);
         effective.putAll(shared.effective());
         effective.keySet().retainAll(ITEMS.keySet());
         if (shared.settings().access().hasVisitors() && !given.containsKey("visitor-key-file")) {
@@ -151,7 +151,7 @@ public final class GatewayConfig {
         Map<String, String> variables = new TreeMap<>(environment);
         variables.keySet().removeAll(Set.of("LIKEWISE_DATA", "LIKEWISE_GOSSIP"));
         SettingSources sources = new SettingSources(ITEMS, flags, variables);
-        return new GatewayConfig(sources.given, sources.warnings);
+        return new GatewayConfig(sources.given);
     }
 
     /** A region, and everything else by default; for {@link #with}. */
@@ -170,14 +170,14 @@ public final class GatewayConfig {
         } else {
             copy.put(name, new Given(List.of(changed), "--" + name));
         }
-        return new GatewayConfig(copy, shared.warnings());
+        return new GatewayConfig(copy);
     }
 
     public GatewaySettings own() {
         return own;
     }
 
-    /** The settings that a gateway shares with a node, and the warnings. Those about data and peers mean nothing. */
+    /** The settings that a gateway shares with a node. Those about data and peers mean nothing. */
     public NodeConfig shared() {
         return shared;
     }

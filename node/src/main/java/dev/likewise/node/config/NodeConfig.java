@@ -15,7 +15,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,13 +33,11 @@ public final class NodeConfig {
     static final Map<String, SettingItem> ITEMS = items();
 
     private final Map<String, Given> given;
-    private final List<String> warnings;
     private final SortedMap<String, String> effective = new TreeMap<>();
     private final Settings settings;
 
-    NodeConfig(Map<String, Given> given, List<String> warnings) {
+    NodeConfig(Map<String, Given> given) {
         this.given = given;
-        this.warnings = List.copyOf(warnings);
         Map<String, List<?>> values = new TreeMap<>();
         ITEMS.forEach((name, item) -> values.put(name, read(item, given.get(name))));
         if (values.get("auth").get(0).toString().contains("none")) {
@@ -78,7 +75,7 @@ public final class NodeConfig {
      */
     public static NodeConfig parse(Map<String, List<String>> flags, Map<String, String> environment) {
         SettingSources sources = new SettingSources(ITEMS, flags, environment);
-        return new NodeConfig(sources.given, sources.warnings);
+        return new NodeConfig(sources.given);
     }
 
     /** The required settings, everything else by default; for {@link #with}. */
@@ -100,8 +97,7 @@ public final class NodeConfig {
         if (name.equals(SettingSources.CONFIG)) {
             SettingSources file = new SettingSources(ITEMS, Map.of(name, List.of(changed)), Map.of());
             file.given.putAll(given);
-            file.warnings.addAll(warnings);
-            return new NodeConfig(file.given, file.warnings);
+            return new NodeConfig(file.given);
         }
         if (!ITEMS.containsKey(name)) {
             throw new IllegalArgumentException("setting '" + name + "' is not known");
@@ -112,7 +108,7 @@ public final class NodeConfig {
         } else {
             copy.put(name, new Given(List.of(changed), "--" + name));
         }
-        return new NodeConfig(copy, warnings);
+        return new NodeConfig(copy);
     }
 
     static List<?> read(SettingItem item, Given given) {
@@ -272,11 +268,6 @@ public final class NodeConfig {
                 .toList();
     }
 
-    /** A sentence for each setting that was given and has no effect. */
-    public List<String> warnings() {
-        return warnings;
-    }
-
     /** The settings by the part of the node that uses them. */
     public Settings settings() {
         return settings;
@@ -361,25 +352,8 @@ public final class NodeConfig {
         private static final Pattern OF_SERVICES =
                 Pattern.compile(PREFIX + "([A-Z0-9_]+_)?(SERVICE_(HOST|PORT.*)|PORT(_[0-9]+_(TCP|UDP|SCTP).*)?)");
 
-        /** Settings of earlier versions, and the values that are constants now. */
-        private static final Map<String, String> CONSTANTS = Map.ofEntries(
-                Map.entry("resend", "3s"),
-                Map.entry("purge-rows", "500"),
-                Map.entry("snapshot-window", "8"),
-                Map.entry("snapshot-retry", "2s"),
-                Map.entry("snapshot-give-up", "30s"),
-                Map.entry("snapshots-served", "4"),
-                Map.entry("lane-every", "100ms"),
-                Map.entry("lane-subjects", "50000"),
-                Map.entry("rate-buckets-max", "100000"),
-                Map.entry("event-loops", "half of the processors"),
-                Map.entry("read-queue-max", "1024"),
-                Map.entry("batches-max", "16"),
-                Map.entry("http2-streams-max", "128"));
-
         private final Map<String, SettingItem> items;
         final Map<String, Given> given = new TreeMap<>();
-        final List<String> warnings = new ArrayList<>();
 
         /**
          * Reads all sources.
@@ -445,7 +419,7 @@ public final class NodeConfig {
         }
 
         private boolean isKnown(String name) {
-            return items.containsKey(name) || CONSTANTS.containsKey(name);
+            return items.containsKey(name) && !items.get(name).setting().fixed();
         }
 
         private void add(String name, List<String> values, String origin) {
@@ -453,18 +427,12 @@ public final class NodeConfig {
                 throw new IllegalArgumentException(
                         "setting '" + name + "' in " + origin + " is not known (expected: " + nearest(name) + ")");
             }
-            SettingItem item = items.get(name);
-            if (item == null || item.setting().fixed()) {
-                warnings.add(name + ": '" + String.join(",", values) + "' in " + origin + " has no effect (fixed now: "
-                        + (item == null ? CONSTANTS.get(name) : item.setting().value()) + "): remove it");
-            } else {
-                given.putIfAbsent(name, new Given(values, origin));
-            }
+            given.putIfAbsent(name, new Given(values, origin));
         }
 
         private String nearest(String name) {
             return items.values().stream()
-                    .filter(item -> !item.setting().fixed() && EditDistance.of(item.name(), name) <= 2)
+                    .filter(item -> isKnown(item.name()) && EditDistance.of(item.name(), name) <= 2)
                     .findFirst()
                     .map(item -> "perhaps " + item.name())
                     .orElse("one of docs/configuration.md");

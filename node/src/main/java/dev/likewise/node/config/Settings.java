@@ -849,7 +849,7 @@ public record Settings(
         /** The allowed values in words, where type, range or pattern do not tell them. */
         String expected() default "";
 
-        /** Whether the value is a constant for operators. Tests can change it with {@link NodeConfig#with}. */
+        /** Whether only tests can change the value, with {@link NodeConfig#with}. Operators cannot give the name. */
         boolean fixed() default false;
 
         /** One or two sentences for operators. */

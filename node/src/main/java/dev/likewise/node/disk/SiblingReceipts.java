@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * one read and one write waiting. Safe for all threads.
  *
  * <p>The file {@code receipts-from} names the siblings whose receipts are all here. It is deleted before a snapshot is
- * asked for. So after a crash, and after an upgrade, the node knows what it still has to fetch.
+ * asked for. So after a crash the node knows what it still has to fetch.
  */
 public final class SiblingReceipts implements ReceiptExchange.Disk, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SiblingReceipts.class);

@@ -102,7 +102,6 @@ public final class Gateway implements AutoCloseable {
     private static Gateway start(
             GatewayConfig config, HttpSettings settings, Optional<Neighbours> neighbours, LongSupplier nanos)
             throws IOException {
-        config.shared().warnings().forEach(LOG::warn);
         if (config.own().cellUrls().isEmpty()) {
             throw new IOException(
                     "cell-url: is missing (expected: like a=http://a-eu:7080, for each node of each cell)");

@@ -185,7 +185,7 @@ final class ClusterChecks {
             found.add(Alert.troubleWithoutAlert(
                     member.fullName(),
                     member.fullName() + " has not said how it is",
-                    "It has just connected, or it runs another version. If this stays, open its own admin port.",
+                    "It has just connected, or it runs a newer version. If this stays, open its own admin port.",
                     List.of(),
                     "rolling-upgrade"));
         }

@@ -403,7 +403,7 @@ public final class RocksNodeStore implements EngineStore {
     @Override
     public void close() {
         if (writes.health() == StoreHealth.WRITABLE) {
-            // Older versions do not know notes. Without any, they can open this store.
+            // Leaves complete lists on disk, so that the next open has no notes to load.
             lists.tryToWriteRows();
         }
         database.close(writes.health() == StoreHealth.WRITABLE);

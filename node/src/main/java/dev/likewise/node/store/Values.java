@@ -34,14 +34,7 @@ final class Values {
     private static final int BODY = 8;
     private static final int REGISTER_FLAGS = PRESENT | EXPLICIT_CREDITS | SINCE | BODY;
 
-    private static final int STATE_VERSION = 3;
-
-    /** The first version of a shard's state with the shared length and fork tips. */
-    private static final int WITH_FORKS = 2;
-
-    /** The first version of a shard's state with unproven positions. */
-    private static final int WITH_UNPROVEN = 3;
-
+    private static final int STATE_VERSION = 1;
     private static final int RECEIPT_VERSION = 1;
     /** The index of a kind is its number on disk. */
     private static final List<TapOutcome.Kind> KINDS = List.of(
@@ -141,8 +134,8 @@ final class Values {
 
     /**
      * Writes a shard's state: version (1 byte), the applied and purged vectors, horizon and clock (8 bytes each), the
-     * derived replicas (count and numbers). Version 2 adds the shared length of the own log (varint) and the tips of
-     * forked logs. Version 3 adds unproven positions, in the form of tips.
+     * derived replicas (count and numbers), the shared length of the own log (varint), the tips of forked logs, and
+     * the unproven positions in the form of tips.
      *
      * <p>A vector is a count, then number, seq (varints) and chain (8 bytes) of each origin. Tips are a count of
      * origins; each origin has its number, a count, and seq and chain of each tip.
@@ -190,7 +183,7 @@ final class Values {
     static ShardState readShardState(byte[] value, IntFunction<ReplicaId> replicas) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < 1 || version > STATE_VERSION) {
+        if (version != STATE_VERSION) {
             throw new IllegalArgumentException("version " + version + " (expected: " + STATE_VERSION + ")");
         }
         VersionVector applied = readVector(in, replicas);
@@ -201,9 +194,9 @@ final class Values {
         for (int n = in.count(); n > 0; n--) {
             derived.add(replicas.apply(in.smallVarint()));
         }
-        long shared = version < WITH_FORKS ? 0 : in.varint();
-        ForkTips forks = version < WITH_FORKS ? ForkTips.NONE : readTips(in, replicas);
-        ForkTips unproven = version < WITH_UNPROVEN ? ForkTips.NONE : readTips(in, replicas);
+        long shared = in.varint();
+        ForkTips forks = readTips(in, replicas);
+        ForkTips unproven = readTips(in, replicas);
         in.end();
         return new ShardState(applied, purged, horizon, clock, derived, shared, forks, unproven);
     }

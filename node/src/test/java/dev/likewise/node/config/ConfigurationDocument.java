@@ -33,8 +33,8 @@ final class ConfigurationDocument {
 
             A setting that may be repeated takes `--peer a:1 --peer b:1`, or a list with commas. A duration is a number and `ms`,
             `s`, `min`, `h` or `d`. A size is a number and `KiB`, `MiB` or `GiB`, or a number of bytes. An unknown name, a wrong
-            value or an impossible combination stops the start with exit code 2. A setting of an earlier version that is fixed now
-            has no effect; the log names it. `likewise node --print-config` prints the effective settings as a file that
+            value or an impossible combination stops the start with exit code 2.
+            `likewise node --print-config` prints the effective settings as a file that
             `--config` reads. Settings without a value are comments in it.
 
             Client commands read `LIKEWISE_ADMIN` too, as a URL. A node takes `host:port` from it and ignores a value with `://`.
@@ -87,6 +87,7 @@ final class ConfigurationDocument {
         own.forEach(item -> out.append(row(item)));
         out.append(GatewayConfig.ITEMS.keySet().stream()
                 .filter(NodeConfig.ITEMS::containsKey)
+                .filter(name -> !NodeConfig.ITEMS.get(name).setting().fixed())
                 .sorted()
                 .collect(Collectors.joining("`, `", "\nIt also has these settings of a node: `", "`.\n")));
         out.append(new TreeMap<>(GatewayConfig.DEFAULTS)

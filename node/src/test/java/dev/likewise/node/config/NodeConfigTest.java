@@ -163,24 +163,23 @@ class NodeConfigTest {
                 .isEqualTo(NodeConfig.parse(LEAST, Map.of()).effective());
     }
 
-    /** An upgrade must not keep a node from starting. */
     @Test
-    void aSettingThatIsFixedNowHasNoEffectAndIsNamed() throws IOException {
-        Path file = dir.resolve("node.properties");
-        Files.writeString(file, "lane-every=5s\nheartbeat=2s\n");
+    void onlyTestsCanChangeAFixedSetting() throws IOException {
+        Path file = Files.writeString(dir.resolve("node.properties"), "turn-inputs=7\n");
         Map<String, List<String>> flags = new TreeMap<>(LEAST);
-        flags.put("config", List.of(file.toString()));
         flags.put("turn-inputs", List.of("7"));
-        NodeConfig config = NodeConfig.parse(flags, Map.of("LIKEWISE_RESEND", "1s"));
+        NodeConfig config = NodeConfig.parse(LEAST, Map.of());
 
-        assertThat(config.warnings())
-                .containsExactly(
-                        "turn-inputs: '7' in --turn-inputs has no effect (fixed now: 1024): remove it",
-                        "resend: '1s' in LIKEWISE_RESEND has no effect (fixed now: 3s): remove it",
-                        "lane-every: '5s' in " + file + " has no effect (fixed now: 100ms): remove it");
-        assertThat(config.settings().engine().stepTaps()).isEqualTo(1_024);
-        assertThat(config.settings().replication().heartbeatMillis()).isEqualTo(2_000);
-        assertThat(config.effective()).doesNotContainKeys("turn-inputs", "resend", "lane-every");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
+                .withMessageStartingWith("setting 'turn-inputs' in --turn-inputs is not known");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.parse(LEAST, Map.of("LIKEWISE_TURN_INPUTS", "7")))
+                .withMessageContaining("LIKEWISE_TURN_INPUTS: names no setting");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> config.with("config", file.toString()))
+                .withMessageStartingWith("setting 'turn-inputs' in " + file + " is not known");
+        assertThat(config.effective()).doesNotContainKey("turn-inputs");
         assertThat(config.with("turn-inputs", "7").settings().engine().stepTaps())
                 .isEqualTo(7);
     }

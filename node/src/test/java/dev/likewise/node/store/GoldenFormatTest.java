@@ -49,7 +49,10 @@ class GoldenFormatTest {
             VersionVector.of(Map.of(B, new LogPosition(1L << 40, 0))),
             TIME,
             TIME.next(),
-            Set.of(C, B));
+            Set.of(C, B),
+            300,
+            ForkTips.NONE.with(C, new LogPosition(7, Long.MIN_VALUE)).with(C, new LogPosition(7, 1)),
+            ForkTips.NONE.with(B, new LogPosition(300, 5)));
 
     private static final Receipt RECEIPT = new Receipt(
             "ü", ReceiptKey.of("k"), -2, new TapOutcome(TapOutcome.Kind.SUPERSEDED, true, new Stamp(TIME, B), 300));
@@ -90,19 +93,6 @@ class GoldenFormatTest {
                         new Register(new Stamp(TIME, B), false, Credits.of(A, 1).plus(B, -1)), 1));
     }
 
-    private static final ShardState LATER_STATE = STATE.withShared(300)
-            .withForks(
-                    ForkTips.NONE
-                            .with(NUMBERED.get(2), new LogPosition(7, Long.MIN_VALUE))
-                            .with(NUMBERED.get(2), new LogPosition(7, 1)),
-                    ForkTips.NONE);
-    private static final ShardState UNPROVEN_STATE =
-            LATER_STATE.withForks(ForkTips.NONE, ForkTips.NONE.with(NUMBERED.get(1), new LogPosition(300, 5)));
-
-    /** Forms that earlier versions wrote. */
-    private static final Set<String> ONLY_READ =
-            Set.of("meta shard", "meta shard empty", "meta shard 2", "meta shard 2 empty");
-
     private static int numberOf(ReplicaId replica) {
         return NUMBERED.indexOf(replica) + 1;
     }
@@ -111,7 +101,6 @@ class GoldenFormatTest {
         return NUMBERED.get(number - 1);
     }
 
-    /** What this version writes. */
     private static Map<String, byte[]> written() {
         Map<String, ByteWriter> forms = new LinkedHashMap<>();
         forms.put("key edges", Keys.register(out(), 258, KEY));
@@ -134,8 +123,8 @@ class GoldenFormatTest {
         forms.put("receipts without a version", receipt(NOT_LIKED));
         forms.put("meta replica", out().text(A.toString()));
         forms.put("meta replica of a kind", out().text(A.forKind(31).toString()));
-        forms.put("meta shard 3", Values.writeShardState(out(), UNPROVEN_STATE, GoldenFormatTest::numberOf));
-        forms.put("meta shard 3 empty", Values.writeShardState(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
+        forms.put("meta shard", Values.writeShardState(out(), STATE, GoldenFormatTest::numberOf));
+        forms.put("meta shard empty", Values.writeShardState(out(), ShardState.EMPTY, GoldenFormatTest::numberOf));
         forms.put("meta identity", out().raw(identity().toBytes()));
         Map<String, byte[]> bytes = new LinkedHashMap<>();
         forms.forEach((name, form) -> bytes.put(name, form.toBytes()));
@@ -182,9 +171,7 @@ class GoldenFormatTest {
 
     @Test
     void whatIsWrittenIsWhatTheFileSays() {
-        Map<String, byte[]> current = new LinkedHashMap<>(golden);
-        current.keySet().removeAll(ONLY_READ);
-        assertThat(text(written())).isEqualTo(text(current));
+        assertThat(text(written())).isEqualTo(text(golden));
     }
 
     @Test
@@ -206,10 +193,6 @@ class GoldenFormatTest {
                 .isEqualTo(STATE);
         assertThat(Values.readShardState(golden.get("meta shard empty"), GoldenFormatTest::replicaOf))
                 .isEqualTo(ShardState.EMPTY);
-        assertThat(Values.readShardState(golden.get("meta shard 2"), GoldenFormatTest::replicaOf))
-                .isEqualTo(LATER_STATE);
-        assertThat(Values.readShardState(golden.get("meta shard 3"), GoldenFormatTest::replicaOf))
-                .isEqualTo(UNPROVEN_STATE);
         assertThat(readReceipt(golden.get("receipts"))).isEqualTo(RECEIPT);
         assertThat(readReceipt(golden.get("receipts without a version"))).isEqualTo(NOT_LIKED);
         assertThat(StoreIdentity.of(golden.get("meta identity"))).isEqualTo(identity());
@@ -223,10 +206,18 @@ class GoldenFormatTest {
                         golden.get("edges " + name), bytes -> Values.readRegister(bytes, GoldenFormatTest::replicaOf)));
         refuses(golden.get("columns"), Values::readColumn);
         refuses(golden.get("meta shard"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
-        refuses(golden.get("meta shard 2"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
-        refuses(golden.get("meta shard 3"), bytes -> Values.readShardState(bytes, GoldenFormatTest::replicaOf));
         refuses(golden.get("receipts"), GoldenFormatTest::readReceipt);
         refuses(golden.get("meta identity"), StoreIdentity::of);
+    }
+
+    @Test
+    void aShardStateOfAnotherVersionIsRefused() {
+        byte[] state = golden.get("meta shard");
+        state[0]++;
+
+        assertThatThrownBy(() -> Values.readShardState(state, GoldenFormatTest::replicaOf))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("version 2 (expected: 1)");
     }
 
     private interface Reading {

@@ -43,7 +43,7 @@ const namesByClient = new WeakMap();
 /** Some fonts have emoji without colours. The style that avoids those would also turn digits into emoji. */
 const pictureOf = (name) => h('span', /[\d#*]/.test(name) ? {} : { class: 'emoji' }, name);
 
-/** The names of the reactions, read once for each client. Null if the node has none: it is of an older version. */
+/** The names of the reactions, read once for each client. Null if the node refuses the request or the client is closed. */
 function namesOf(client) {
   const inner = innerOf(client);
   const read = async () => {

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -107,20 +106,9 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    /** The health of the whole cluster; empty from a version that does not judge it. */
-    public Optional<Answer<Health>> health() {
-        return unlessNotFound(() -> caller.send(get("v1", "admin", "health"), Health.class));
-    }
-
-    private static <T> Optional<T> unlessNotFound(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (Refused e) {
-            if (e.status() == NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+    /** The health of the whole cluster. */
+    public Answer<Health> health() {
+        return caller.send(get("v1", "admin", "health"), Health.class);
     }
 
     /** The comments that wait for a moderator. */
@@ -145,9 +133,9 @@ public final class AdminClient implements AutoCloseable {
                 .value();
     }
 
-    /** The node's place among the cells; empty if its cluster has no map, or its version knows no cells. */
+    /** The node's place among the cells; empty if its cluster has no map. */
     public Optional<Answer<CellStatus>> cells() {
-        return unlessNotFound(() -> caller.send(get("v1", "admin", "cells"), CellStatus.class))
+        return Optional.of(caller.send(get("v1", "admin", "cells"), CellStatus.class))
                 .filter(answer -> answer.value().version() > 0);
     }
 
@@ -177,8 +165,15 @@ public final class AdminClient implements AutoCloseable {
 
     /** The node's metrics; empty if it has none. */
     public Optional<Metrics> metrics() {
-        return unlessNotFound(() -> caller.sendForText(
-                get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
+        try {
+            return Optional.of(caller.sendForText(
+                    get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
+        } catch (Refused e) {
+            if (e.status() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /**

@@ -372,7 +372,7 @@ public final class NodeClient implements AutoCloseable {
                     json.optionalFlag("superseded"),
                     Counted.of(json),
                     json.text("version"),
-                    json.optionalText("durability").orElse(""));
+                    json.text("durability"));
         }
     }
 

@@ -42,8 +42,6 @@ public final class CellsCommand extends ClientCommand {
         if (status.isPresent()) {
             print(status.get(), output);
         } else {
-            // A gateway does not have the route either. It must not pass for a cluster without a map.
-            node.status();
             output.result(
                     Map.of("version", 0),
                     "this cluster has all users, and no map of cells; its first gateway makes one");

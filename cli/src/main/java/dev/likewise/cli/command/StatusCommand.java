@@ -73,13 +73,12 @@ public final class StatusCommand extends ClientCommand {
     /**
      * The answers of one node.
      *
-     * @param health empty from a version that does not judge it
      * @param away members that the node waits for without a link to them
      * @param metrics empty if the node has none, or the output does not show them
      */
     private record Seen(
             Answer<NodeStatus> answer,
-            Optional<Answer<Health>> health,
+            Answer<Health> health,
             Answer<List<PeerStatus>> links,
             List<MemberStatus> away,
             Optional<Metrics> metrics) {
@@ -99,11 +98,6 @@ public final class StatusCommand extends ClientCommand {
 
         List<PeerStatus> peers() {
             return links.value();
-        }
-
-        /** A node of an older version does not report its siblings. */
-        boolean knowsSiblings() {
-            return !status().acks().isEmpty();
         }
 
         List<MemberStatus> siblingsAway() {
@@ -134,7 +128,7 @@ public final class StatusCommand extends ClientCommand {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("url", answer.url());
             json.put("status", answer.body());
-            json.put("health", health.map(Answer::body).orElse(null));
+            json.put("health", health.body());
             json.put("peers", links.body().list("peers"));
             json.put("metrics", metrics.map(StatusCommand::json).orElse(null));
             return json;
@@ -214,11 +208,9 @@ public final class StatusCommand extends ClientCommand {
                                 ? "none"
                                 : Text.count(status.audit().driftPosts(), "post"));
                 json.add(seen.json());
-                if (seen.knowsSiblings()) {
-                    regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
-                }
+                regions.merge(status.region(), seen, BinaryOperator.minBy(LEAST_SAFE));
                 reached.add(status.replica());
-                seen.health().ifPresent(health -> healths.add(health.value()));
+                healths.add(seen.health().value());
             } catch (IsGateway e) {
                 ready &= e.status().reachesAllCells();
                 List<GatewayStatus.Link> links = e.status().cells().stream()
@@ -258,7 +250,7 @@ public final class StatusCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(seen.json());
         } else {
-            seen.health().ifPresent(health -> print(health.value(), Set.of(), output));
+            print(seen.health().value(), Set.of(), output);
             output.line(Text.printable(status.replica() + (status.cell().isEmpty() ? "" : " in cell " + status.cell())
                     + " of cluster " + status.cluster() + ", " + status.version()));
             output.verdict(
@@ -311,13 +303,8 @@ public final class StatusCommand extends ClientCommand {
     private static Table screen(Seen seen) {
         NodeStatus status = seen.status();
         Table table = new Table("", "");
-        if (seen.health().isEmpty()) {
-            status.warnings().forEach(warning -> table.row("warning", warning));
-        }
         table.row("up", Text.span(status.uptimeMillis()) + ", since " + JsonText.time(status.startedAt()));
-        if (seen.knowsSiblings()) {
-            addRegion(table, seen);
-        }
+        addRegion(table, seen);
         table.row("counts", counts(status, seen.peers()));
         // A member without a link is still a member: others keep what it lacks and do not purge.
         int away = seen.away().size();

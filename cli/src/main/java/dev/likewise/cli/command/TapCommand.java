@@ -165,11 +165,7 @@ public abstract class TapCommand extends ClientCommand {
     }
 
     private static String where(Answer<TapAnswer> answer) {
-        String disks = switch (answer.value().durability()) {
-            case "region" -> ", on two disks";
-            case "node" -> ", on one disk";
-            default -> "";
-        };
-        return " (" + answer.label() + disks + ")";
+        boolean twoDisks = answer.value().durability().equals("region");
+        return " (" + answer.label() + (twoDisks ? ", on two disks)" : ", on one disk)");
     }
 }

@@ -40,7 +40,7 @@ final class MachineChecks {
     private static final Set<String> PROCESSORS = Set.of("amd64", "x86_64", "aarch64");
 
     private static final String OPEN_FILES = "open files";
-    /** The defaults of {@code open-files} and {@code connections-max}. */
+    /** The files that the store may keep open, and the default of {@code connections-max}. */
     private static final long FILES_WANTED = 4096 + 16384;
     /** Below this limit, the store's files alone may use all descriptors. */
     private static final long FILES_NEEDED = 4096 + 1024;

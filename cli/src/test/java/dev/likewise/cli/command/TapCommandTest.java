@@ -87,22 +87,24 @@ class TapCommandTest {
 
     @Test
     void aHiddenCountIsNotMadeUp() {
-        us.answeringOnce(Reply.json("{\"liked\":true,\"changed\":true,\"hidden\":true,\"version\":\"v\"}"));
+        us.answeringOnce(Reply.json(
+                "{\"liked\":true,\"changed\":true,\"hidden\":true,\"version\":\"v\",\"durability\":\"region\"}"));
 
         assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url())
                         .out())
-                .isEqualTo("p1 is now liked by u1: count hidden (us/us-1)\n");
+                .isEqualTo("p1 is now liked by u1: count hidden (us/us-1, on two disks)\n");
     }
 
     @Test
     void aNewerTapIsSaidToStand() {
         us.answeringOnce(
                 Reply.json("{\"liked\":false,\"changed\":false,\"superseded\":true,\"count\":0,\"display\":\"0\","
+                        + "\"durability\":\"node\","
                         + "\"approx\":false,\"version\":\"v\"}"));
 
         assertThat(CommandRun.of("like", "p1", "--user", "u1", "--url", us.url())
                         .out())
-                .isEqualTo("a newer tap stands, p1 is not liked by u1: 0 likes (us/us-1)\n");
+                .isEqualTo("a newer tap stands, p1 is not liked by u1: 0 likes (us/us-1, on one disk)\n");
     }
 
     @Test

@@ -141,6 +141,7 @@ class ReplayCommandTest {
         Path file = Files.writeString(directory.resolve("t.csv"), "1,u1,p1,like\n2,u2,p1,like\n3,u1,p2,like\n");
         us.answering(request -> isTapBy("u2", request)
                 ? Reply.json("{\"liked\":true,\"changed\":true,\"count\":2,\"display\":\"2\",\"approx\":false,"
+                        + "\"durability\":\"node\","
                         + "\"version\":\"v\"}")
                 : null);
 

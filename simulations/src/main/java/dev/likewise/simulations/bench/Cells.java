@@ -76,7 +76,7 @@ final class Cells implements Server {
 
     @Override
     public List<InetSocketAddress> addresses(Protocol protocol) {
-        return protocol.wire() == Wire.RESP ? List.of() : List.of(address);
+        return List.of(address);
     }
 
     @Override

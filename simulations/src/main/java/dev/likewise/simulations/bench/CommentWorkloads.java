@@ -5,9 +5,7 @@ import dev.likewise.cli.client.CommentPage;
 import dev.likewise.cli.client.CommentPage.Place;
 import dev.likewise.simulations.bench.Generator.Load;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,20 +30,8 @@ final class CommentWorkloads {
         this.contest = contest;
     }
 
-    private List<Nodes> nodes() throws IOException {
-        List<Nodes> able = new ArrayList<>();
-        for (Nodes nodes : lab.nodes()) {
-            if (nodes.takesComments()) {
-                able.add(nodes);
-            } else {
-                lab.note("left out: " + nodes.name() + ", which has no comments");
-            }
-        }
-        return able;
-    }
-
     void pages() throws IOException {
-        for (Nodes nodes : nodes()) {
+        for (Nodes nodes : lab.nodes()) {
             Map<String, Protocol> large = pagesOf(nodes, plan.comments);
             Map<String, Protocol> small = pagesOf(nodes, FEW);
             for (String page : large.keySet()) {
@@ -91,7 +77,7 @@ final class CommentWorkloads {
     }
 
     void adds() throws IOException {
-        for (Nodes nodes : nodes()) {
+        for (Nodes nodes : lab.nodes()) {
             enter(nodes, "one post", Protocol.COMMENT, Traffic.comments(1));
             enter(nodes, "many posts", Protocol.COMMENT, Traffic.comments(plan.commentedPosts));
             enter(nodes, "likes", Protocol.HTTP, Traffic.likes(1));
@@ -101,7 +87,7 @@ final class CommentWorkloads {
     void feed() throws IOException {
         int posts = plan.commentedPosts;
         int reactions = REACTIONS_PER_POST * posts;
-        for (Nodes nodes : nodes()) {
+        for (Nodes nodes : lab.nodes()) {
             lab.note("filling " + posts + " posts of " + nodes.name() + " with comments and reactions");
             Traffic comments = Traffic.feedComments(posts);
             Traffic likes = Traffic.feedLikes(posts);

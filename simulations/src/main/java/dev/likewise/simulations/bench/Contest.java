@@ -55,11 +55,6 @@ final class Contest {
 
     /** Warms a server up, and enters it with this load. */
     void enter(String name, Server server, Load load) throws IOException {
-        if (load.addresses().isEmpty()) {
-            lab.note("left out: " + name + ", which has no port for "
-                    + load.protocol().name());
-            return;
-        }
         lab.warmUp(server, load);
         check(server, load.traffic());
         turns.put(name, () -> measure(server, load, plan.seconds));

@@ -11,7 +11,6 @@ import dev.likewise.simulations.process.NodeProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +43,6 @@ final class Nodes implements Server {
     private final String name;
     private final String about;
     private final int regions;
-    private final boolean takesComments;
     private final List<Node> all = new ArrayList<>();
     private final List<Node> measured;
     private final List<InetSocketAddress> redis = new ArrayList<>();
@@ -63,10 +61,6 @@ final class Nodes implements Server {
         this.name = name;
         this.regions = 1 + shape.otherRegions();
         Path launcher = checkout.resolve("likewise").toAbsolutePath();
-        // An older checkout would refuse the setting. This page is generated from the settings of its checkout.
-        boolean speaksRedis =
-                Files.readString(checkout.resolve("docs/configuration.md")).contains("| `redis` |");
-        takesComments = Files.exists(checkout.resolve("docs/comments.md"));
         Path logs = lab.directory(name);
         for (int i = 0; i < shape.siblings() + shape.otherRegions(); i++) {
             boolean first = i < shape.siblings();
@@ -76,7 +70,7 @@ final class Nodes implements Server {
                     new NodeProcess(logs, shape.data().resolve(name).resolve(node), region, node, HOST);
             process.launchedBy(launcher).with("--drain-notice=0ms");
             shape.settings().forEach(setting -> process.with("--" + setting));
-            if (first && speaksRedis) {
+            if (first) {
                 redis.add(Server.address(NodeProcess.freePort(HOST)));
                 process.with("--redis=" + HOST + ":" + redis.get(i).getPort());
             }
@@ -143,11 +137,6 @@ final class Nodes implements Server {
     /** The admin port of the first node. */
     String adminUrl() {
         return all.get(0).process().adminUrl();
-    }
-
-    /** False for a checkout from before comments. */
-    boolean takesComments() {
-        return takesComments;
     }
 
     /** The comments of a post at the first node. */

@@ -107,7 +107,7 @@ final class Postgres implements Server {
 
     @Override
     public List<InetSocketAddress> addresses(Protocol protocol) {
-        return protocol.wire() == Wire.POSTGRES ? List.of(Server.address(port)) : List.of();
+        return List.of(Server.address(port));
     }
 
     @Override

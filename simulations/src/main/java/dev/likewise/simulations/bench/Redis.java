@@ -71,7 +71,7 @@ final class Redis implements Server {
 
     @Override
     public List<InetSocketAddress> addresses(Protocol protocol) {
-        return protocol.wire() == Wire.RESP ? List.of(Server.address(port)) : List.of();
+        return List.of(Server.address(port));
     }
 
     @Override

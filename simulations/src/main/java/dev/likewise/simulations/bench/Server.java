@@ -23,7 +23,7 @@ interface Server {
     /** How this server takes a single tap that answers with the count. */
     Protocol taps();
 
-    /** Where the server speaks this protocol; empty if it does not. */
+    /** Where the server speaks this protocol. */
     List<InetSocketAddress> addresses(Protocol protocol);
 
     /** The ids of the processes whose CPU time counts, by name. */

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,41 +26,36 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The workloads and judges of {@code likewise chaos} on containers of the image: regions are taken off the wide area network,
- * killed, paused, restarted one after the other, and replaced one after the other by containers of the image, with their
- * volumes, from that of {@code -Dimage.previous} if there is one.
+ * killed, paused, restarted one after the other, and replaced one after the other by new containers that keep their
+ * volumes.
  */
 @Tag("containers")
 @Timeout(420)
 class ContainerChaosTest {
     private static final String IMAGE = System.getProperty("likewise.image");
-    private static final String PREVIOUS = System.getProperty("likewise.image.previous", "");
     private static final int SECONDS = Integer.getInteger("chaos.seconds", 45);
     private static final int PER_SECOND = 50;
     private static final long SEED = Long.getLong("seed", 1);
-
-    /** Reactions and comments may begin only when all nodes are upgraded. */
-    private static final Set<Workload> WORKLOADS =
-            PREVIOUS.isEmpty() ? EnumSet.allOf(Workload.class) : EnumSet.range(Workload.HOT, Workload.FEED);
 
     @Test
     void noPromiseIsBroken(@TempDir Path directory, @TempDir Path secrets) throws Exception {
         Path file = directory.resolve("history.jsonl");
         ReentrantLock soundLinks = new ReentrantLock();
-        try (ContainerCluster cluster = ContainerCluster.start(PREVIOUS.isEmpty() ? IMAGE : PREVIOUS, secrets);
+        try (ContainerCluster cluster = ContainerCluster.start(IMAGE, secrets);
                 Recorder recorder = new Recorder(file, Clock.systemUTC().instant())) {
-            Plan plan = new Plan("", List.copyOf(WORKLOADS), SECONDS, PER_SECOND, SEED);
+            Plan plan = new Plan("", List.of(Workload.values()), SECONDS, PER_SECOND, SEED);
             List<Fault> faults = List.of(
                     new Fault("isolate", Target.LINKS, random -> Fault.isolate(cluster, random)),
                     new Fault("kill", Target.NODES, random -> Fault.kill(cluster, random)),
                     new Fault("pause", Target.NODES, random -> Fault.pause(cluster, random)),
                     new Fault("restart", Target.NODES, random -> Fault.rollingRestart(cluster)),
-                    new Fault("upgrade", Target.NODES, random -> upgrade(cluster, soundLinks)));
+                    new Fault("replace", Target.NODES, random -> replace(cluster, soundLinks)));
             new Run(plan, cluster, recorder, new Http(), words -> {}).play(faults, soundLinks);
         }
 
         Observed history = new Observed(HistoryFile.read(file));
         assertThat(HistoryFile.read(file)).anyMatch(Entry.Fault.class::isInstance);
-        assertThat(PREVIOUS.isEmpty() ? EnumSet.allOf(Check.class) : EnumSet.range(Check.RUN, Check.FEED))
+        assertThat(EnumSet.allOf(Check.class))
                 .extracting(check -> check.judge(history))
                 .allSatisfy(verdict ->
                         assertThat(verdict.broken()).as(verdict.law()).isEmpty())
@@ -69,7 +63,7 @@ class ContainerChaosTest {
     }
 
     /** Not while a region is off the network, which its new container would join. */
-    private static Injected upgrade(ContainerCluster cluster, ReentrantLock soundLinks) {
+    private static Injected replace(ContainerCluster cluster, ReentrantLock soundLinks) {
         soundLinks.lock();
         try {
             cluster.sites().forEach(region -> region.replace(IMAGE));

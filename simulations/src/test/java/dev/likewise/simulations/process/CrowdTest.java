@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Ten thousand idle connections, a thousand that say their requests a byte at a time, and one that asks without end and never reads:
- * the node's memory stays bounded, slow ones are sent away, and taps go on. What that costs a tap is printed; the figures that were
- * measured in quiet are in {@code docs/benchmarks.md}.
+ * the node's memory stays bounded, slow ones are sent away, and taps go on. What that costs a tap is printed.
  */
 @Timeout(180)
 class CrowdTest {

@@ -1,11 +1,9 @@
 package dev.likewise.simulations.process;
 
-import static dev.likewise.simulations.process.StrictClient.ANY_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,13 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Restarts all six nodes of three regions under load, one node of each region at a time. No request fails, each answer
  * is right, and the counts are exact.
- *
- * <p>With {@code -Dupgrade.from=CHECKOUT} the nodes first run the version that is built there. A version without homes
- * knows only its own keys, and closes idle connections without notice. So the clients then do what the operator of such
- * a version must do: they use one node of a region, and leave it before it stops.
  */
 class RollingRestartTest {
-    private static final String OLD = System.getProperty("upgrade.from", "");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
 
@@ -47,7 +40,6 @@ class RollingRestartTest {
     private final List<Load> loads = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong likes = new AtomicLong();
-    private volatile int pinned = OLD.isEmpty() ? ANY_NODE : 1;
     private volatile long pauseMillis = PAUSE_MILLIS;
     private volatile boolean over;
 
@@ -76,16 +68,10 @@ class RollingRestartTest {
         }
         loads.forEach(load -> load.running = threads.submit(load));
         for (int wave = 0; wave < 2; wave++) {
-            pinned = OLD.isEmpty() ? ANY_NODE : 1 - wave;
             awaitProgress();
             restart(List.of(nodes.get(wave), nodes.get(2 + wave), nodes.get(4 + wave)));
         }
-        pinned = ANY_NODE;
         awaitProgress();
-        for (String region : REGIONS) {
-            // In an upgrade, the first node can fetch its sibling's old receipts only now.
-            await().atMost(PATIENCE).until(() -> Files.exists(home.resolve("data-" + region + "-1/receipts-from")));
-        }
         over = true;
         for (Load load : loads) {
             load.running.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -108,27 +94,11 @@ class RollingRestartTest {
             }
         }
         for (NodeProcess node : nodes) {
-            if (OLD.isEmpty()) {
-                useThisVersion(node);
-            } else {
-                // Drops the words that would start this version.
-                node.under(
-                        "env",
-                        QUICK,
-                        "LIKEWISE_NO_BUILD=1",
-                        "sh",
-                        "-c",
-                        "until [ \"$1\" = node ]; do shift; done; exec \"$0\" \"$@\"",
-                        OLD + "/likewise");
-            }
+            // The timeouts are long, because a busy machine must not look like a dead sibling here.
+            node.under("env", QUICK, "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
             node.start(nodes);
         }
         nodes.forEach(NodeProcess::awaitReady);
-    }
-
-    /** The timeouts are long, because a busy machine must not look like a dead sibling here. */
-    private static void useThisVersion(NodeProcess node) {
-        node.under("env", QUICK, "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
     }
 
     private void restart(List<NodeProcess> wave) throws Exception {
@@ -136,7 +106,6 @@ class RollingRestartTest {
         for (NodeProcess node : wave) {
             restarts.add(threads.submit(() -> {
                 node.stop();
-                useThisVersion(node);
                 node.start(nodes);
                 return null;
             }));
@@ -180,7 +149,6 @@ class RollingRestartTest {
         public Void call() throws Exception {
             try (client) {
                 while (!over) {
-                    client.pin(pinned);
                     tap(name + "-" + users, users.get() % 2 == 1);
                     users.incrementAndGet();
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));

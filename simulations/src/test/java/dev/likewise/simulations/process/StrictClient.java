@@ -33,8 +33,6 @@ import java.util.concurrent.locks.LockSupport;
  * node. It speaks HTTP itself, because libraries silently repeat more. Not thread-safe.
  */
 final class StrictClient implements AutoCloseable {
-    static final int ANY_NODE = -1;
-
     private static final int PATIENCE_MILLIS = 60_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -44,7 +42,6 @@ final class StrictClient implements AutoCloseable {
     private final List<URI> nodes;
     private final boolean http2;
     private int at;
-    private boolean pinned;
     private Socket socket;
     private DataInputStream in;
     private boolean ending;
@@ -58,15 +55,6 @@ final class StrictClient implements AutoCloseable {
         this.http2 = http2;
     }
 
-    /** Uses only this node from now on, or {@link #ANY_NODE}. */
-    void pin(int node) throws IOException {
-        pinned = node != ANY_NODE;
-        if (pinned && at != node) {
-            close();
-            at = node;
-        }
-    }
-
     /** @param key the idempotency key; empty for none */
     Answer send(String method, String path, String key) throws IOException, Http2Exception {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
@@ -78,7 +66,7 @@ final class StrictClient implements AutoCloseable {
             answer = answer.filter(got -> got.status() != 503 || !got.headers().containsKey("retry-after"));
             if (ending || answer.isEmpty()) {
                 close();
-                at = pinned ? at : (at + 1) % nodes.size();
+                at = (at + 1) % nodes.size();
             }
             if (answer.isPresent()) {
                 return answer.get();

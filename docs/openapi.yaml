@@ -20,7 +20,7 @@ servers:
   - url: http://127.0.0.1:8080
     description: the public port
   - url: http://127.0.0.1:7080
-    description: the admin port, for all operations with the tag `admin`
+    description: the admin port, for all operations with the tag `admin` or `both-ports`
 security:
   - {}
   - token: []
@@ -33,6 +33,8 @@ tags:
     description: the node itself, its events and its documents
   - name: admin
     description: the admin port; it needs a token unless it listens on loopback
+  - name: both-ports
+    description: operations of the public port that a node's admin port serves too
 paths:
   /v1/posts/{post}/likes:
     parameters:
@@ -468,12 +470,16 @@ paths:
           $ref: "#/components/responses/Problem"
   /v1/export:
     get:
-      operationId: exportForConsumer
-      tags: [node]
+      operationId: export
+      tags: [node, both-ports]
+      security:
+        - {}
+        - token: []
+        - adminToken: []
       summary: All likes or counts, and the cursor from which the changes go on.
       description: |
         Read pages until `Likewise-More` is false. The cursor of that page is for `/v1/changes`. The lines replace all
-        that the consumer knew.
+        that the consumer knew. On a node's admin port, the admin token replaces all scopes.
         Needs the scope `events:read` under `auth jwt`, or `events:everything` for `everything`.
       parameters:
         - name: of
@@ -2762,44 +2768,6 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "415":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/export:
-    get:
-      operationId: exportLines
-      tags: [admin]
-      security:
-        - {}
-        - adminToken: []
-      summary: One page of all likes, base counts, comments and settings. A page may be empty although more pages follow.
-      parameters:
-        - name: cursor
-          in: query
-          description: the `Likewise-Next-Cursor` of the previous page
-          schema:
-            type: string
-      responses:
-        "200":
-          description: up to 10,000 lines
-          headers:
-            Likewise-Next-Cursor:
-              description: missing on the last page
-              schema:
-                type: string
-          content:
-            application/x-ndjson:
-              schema:
-                description: lines of JSON; `contentSchema` describes one line
-                type: string
-                contentMediaType: application/x-ndjson
-                contentSchema:
-                  $ref: "#/components/schemas/DumpLine"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/TryAgain"

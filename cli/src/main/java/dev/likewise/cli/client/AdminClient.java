@@ -1,5 +1,6 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.node.api.AuditReport;
@@ -269,16 +270,21 @@ public final class AdminClient implements AutoCloseable {
         return outcome;
     }
 
-    /** @param cursor {@link ExportPage#next} of the page before; empty for the first page */
-    public ExportPage export(Optional<String> cursor) {
-        HttpCall call = get("v1", "admin", "export");
-        cursor.ifPresent(text -> call.withQuery("cursor", text));
-        return caller.sendForText(
-                call, answer -> new ExportPage(DumpLine.decode(answer.body()), answer.header("Likewise-Next-Cursor")));
+    /**
+     * One page of {@code GET /v1/export}, as the node wrote it.
+     *
+     * @param of {@code likes}, {@code counts} or {@code everything}
+     * @param cell the node's cell; empty if its cluster is no cell
+     * @param after the cursor of the previous page; empty for the first page
+     */
+    public EventsPage export(String of, String cell, Optional<String> after) {
+        HttpCall call = get("v1", "export").withQuery("of", of);
+        if (!cell.isEmpty()) {
+            call.withQuery("cell", cell);
+        }
+        after.ifPresent(cursor -> call.withQuery("after", cursor));
+        return caller.sendForText(call, EventsPage::of);
     }
-
-    /** @param next empty on the last page */
-    public record ExportPage(List<DumpLine> lines, Optional<String> next) {}
 
     /**
      * Orders the cluster to forget users and posts, or only asks how far it is.

@@ -298,7 +298,7 @@ public final class NodeClient implements AutoCloseable {
      * @param siblings the names of the region's other nodes, with commas between; empty if there are none
      */
     public record EventsPage(List<String> lines, String next, boolean more, String siblings) {
-        private static EventsPage of(HttpAnswer answer) {
+        static EventsPage of(HttpAnswer answer) {
             return new EventsPage(
                     new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
                     cursor(answer),

@@ -154,6 +154,22 @@ public abstract class ClientCommand extends BaseCommand {
         return nodes.get(0);
     }
 
+    /**
+     * Chooses the port for a route that both ports serve.
+     *
+     * @param byDefault the result if no option names a port or its credentials
+     * @throws Failure if there are options for both ports, because some of them would be ignored
+     */
+    boolean usesAdminPort(boolean byDefault) {
+        boolean admin = !admins.isEmpty() || adminTokenFile != null;
+        boolean open = !urls.isEmpty() || tokenFile != null || user != null;
+        if (admin && open) {
+            throw Failure.usage("this command reads from one port: give --admin and --admin-token-file, or --url and"
+                    + " --token-file or --user, but not both");
+        }
+        return admin || (byDefault && !open);
+    }
+
     protected Who who() {
         Optional<String> named = Optional.ofNullable(user)
                 .or(() -> Optional.ofNullable(shell.environment().get("LIKEWISE_USER")))

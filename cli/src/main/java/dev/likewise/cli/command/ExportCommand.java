@@ -1,20 +1,25 @@
 package dev.likewise.cli.command;
 
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.AdminClient.ExportPage;
 import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.CellNodes;
+import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.EventsPage;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.MergedRegisters;
+import dev.likewise.cli.consumer.MergedRegisters.Lines;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.api.Change;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonText;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,15 +53,21 @@ import picocli.CommandLine.Parameters;
                         + " as a file that import reads. Taps continue meanwhile.",
         footer = {
             "",
+            "Reads the admin port, and finds the other cells from there. With --url it reads a node or a",
+            "gateway instead, and a token needs the scope events:everything. --of reads --url unless",
+            "--admin is given.",
+            "",
             "Examples:",
             "  likewise export likes.csv",
             "  likewise export likes.ndjson.gz --admin 127.0.0.1:7081",
-            "  likewise export --json",
+            "  likewise export --json --url http://127.0.0.1:8080",
             "  likewise export counts.ndjson --of counts --url http://127.0.0.1:8080"
         })
 public final class ExportCommand extends ClientCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final String CSV_HEADER =
+            "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n";
 
     @Parameters(
             paramLabel = "FILE",
@@ -71,10 +83,17 @@ public final class ExportCommand extends ClientCommand {
     @Option(
             names = "--of",
             paramLabel = "WHAT",
-            description = "Export for a consumer of the changes: likes, counts or everything. Reads from --url, writes"
+            description = "Export for a consumer of the changes: likes, counts or everything. Writes"
                     + " NDJSON, and prints the cursor from which 'likewise events --of' goes on.")
     String of;
 
+    @Option(
+            names = "--scratch",
+            paramLabel = "DIR",
+            description = "Where comments are kept until the last page is read. Default: Java's temporary directory.")
+    Path scratch;
+
+    private long lines;
     private long likes;
     private long baseCounts;
     private long comments;
@@ -89,57 +108,147 @@ public final class ExportCommand extends ClientCommand {
         if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {
             throw Failure.usage(file + " exists: give another name, or replace a file with --force");
         }
+        if (of != null && scratch != null) {
+            throw Failure.usage("--scratch has no use with --of, which writes each line as it arrives");
+        }
         Instant begun = Instant.now();
-        if (of != null) {
-            return forConsumer(begun, output);
-        }
-        CellNodes cells = cellsAround(adminClient("one node has all likes, or knows the cells that have them"));
-        List<String> sources = new ArrayList<>();
-        for (CellNodes.Part part : cells.parts()) {
-            Answer<NodeStatus> status = part.node().status();
-            String source = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
-            if (!status.value().behind().isEmpty()) {
-                output.warning(source + " lacks recent taps of "
-                        + String.join(", ", status.value().behind()) + ", and so will the export");
-            }
-            sources.add(source);
-        }
-        String name = file.getFileName().toString();
-        boolean ndjson = isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
-        Exported done = write(begun, out -> {
-            out.write(ndjson ? "" : "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n");
-            for (CellNodes.Part part : cells.parts()) {
-                writeDump(part.node(), out, ndjson, output);
-            }
-            cells.requireSameRanges();
-            return new Exported(file.toString(), likes, baseCounts, comments, settings, begun);
-        });
-        String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
-                + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
-                + String.join(", ", sources);
-        return report(done, summary, output);
+        Source source = usesAdminPort(of == null) ? adminPorts(output) : publicPort();
+        return of == null ? forImport(source, begun, output) : forConsumer(source, begun, output);
     }
 
-    private int forConsumer(Instant begun, Output output) {
-        NodeClient node = nodes().get(0);
-        ExportedForConsumer done = write(begun, out -> writeLines(node, out, output));
+    /**
+     * Where {@code GET /v1/export} is read.
+     *
+     * @param parts exports that together have each user once
+     * @param requireComplete throws if users have moved between the parts since the export began
+     */
+    private record Source(String name, List<Part> parts, Runnable requireComplete) {}
+
+    @FunctionalInterface
+    private interface Part {
+        EventsPage page(String of, Optional<String> after);
+    }
+
+    /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
+    private Source publicPort() {
+        List<NodeClient> nodes = nodes();
+        Nearest nearest = new Nearest(nodes);
+        Who who = who();
+        return new Source(
+                nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(" or ")),
+                List.of((what, after) -> nearest.call(node -> node.lines(who, "export", what, after))),
+                () -> {});
+    }
+
+    /** One node of each cell. */
+    private Source adminPorts(Output output) {
+        CellNodes cells = cellsAround(adminClient("one node has all likes, or knows the cells that have them"));
+        if (of != null && cells.parts().size() > 1) {
+            throw Failure.usage("--of needs one cursor for all cells, which only a gateway has: give its --url");
+        }
+        List<String> names = new ArrayList<>();
+        List<Part> parts = new ArrayList<>();
+        for (CellNodes.Part part : cells.parts()) {
+            Answer<NodeStatus> status = part.node().status();
+            String name = status.label() + (part.cell().isEmpty() ? "" : " in cell " + part.cell());
+            if (!status.value().behind().isEmpty()) {
+                output.warning(name + " lacks recent taps of "
+                        + String.join(", ", status.value().behind()) + ", and so will the export");
+            }
+            names.add(name);
+            parts.add((what, after) -> part.node().export(what, part.cell(), after));
+        }
+        return new Source(String.join(", ", names), parts, cells::requireSameRanges);
+    }
+
+    @FunctionalInterface
+    private interface PageWriter {
+        void write(List<String> page) throws IOException;
+    }
+
+    /** Reads all pages, and returns the cursor of the last one. */
+    private String read(Source source, String what, PageWriter writer, Output output) throws IOException {
+        // Progress would mix with lines on the same terminal.
+        boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
+        String cursor = "";
+        for (Part part : source.parts()) {
+            EventsPage page = null;
+            do {
+                Optional<String> after = Optional.ofNullable(page).map(EventsPage::next);
+                page = patiently(() -> part.page(what, after), output);
+                writer.write(page.lines());
+                lines += page.lines().size();
+                if (progress) {
+                    output.progress(page.more() ? Text.count(lines, "line") + " read" : "");
+                }
+            } while (page.more() && !shell.out().checkError());
+            cursor = page.next();
+        }
+        source.requireComplete().run();
+        return cursor;
+    }
+
+    private int forConsumer(Source source, Instant begun, Output output) {
+        String cursor = write(begun, out -> read(source, of, page -> copy(page, out), output));
+        ExportedForConsumer done = new ExportedForConsumer(file.toString(), lines, cursor);
         String summary = "exported " + Text.count(done.lines(), "line") + "; go on with '" + Shell.program()
                 + " events --of " + of + " --follow --after " + done.cursor() + "'";
         return report(done, summary, output);
     }
 
-    private ExportedForConsumer writeLines(NodeClient node, Writer out, Output output) throws IOException {
-        long lines = 0;
-        EventsPage page = null;
-        do {
-            Optional<String> after = Optional.ofNullable(page).map(EventsPage::next);
-            page = patiently(() -> node.lines(who(), "export", of, after), output);
-            for (String line : page.lines()) {
-                out.append(line).append('\n');
+    private static void copy(List<String> page, Writer out) throws IOException {
+        for (String line : page) {
+            out.append(line).append('\n');
+        }
+    }
+
+    private int forImport(Source source, Instant begun, Output output) {
+        Exported done = write(begun, out -> {
+            writeDump(source, out, output);
+            return new Exported(file.toString(), likes, baseCounts, comments, settings, begun);
+        });
+        String summary = "exported " + Text.count(likes, "like") + ", " + Text.count(baseCounts, "base count") + ", "
+                + Text.count(comments, "comment") + " and " + Text.count(settings, "setting") + " from "
+                + source.name();
+        return report(done, summary, output);
+    }
+
+    /** A line about a comment names the comment's post, which a later page may bring. So these lines come last. */
+    private void writeDump(Source source, Writer out, Output output) throws IOException {
+        String name = file.getFileName().toString();
+        boolean ndjson = isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
+        try (Scratch directory = new Scratch(scratch, shell, output);
+                MergedRegisters deferred = MergedRegisters.in(directory.resolve("comments"))) {
+            Writer buffer = new BufferedWriter(out, BUFFER_BYTES);
+            Lines dump = line -> {
+                count(line);
+                buffer.append(ndjson ? json(line) : csv(line)).append('\n');
+            };
+            buffer.write(ndjson ? "" : CSV_HEADER);
+            read(source, "everything", page -> convert(page, deferred, dump), output);
+            deferred.writeTo(dump);
+            buffer.flush();
+        }
+    }
+
+    private static void convert(List<String> page, MergedRegisters deferred, Lines dump) throws IOException {
+        for (Change change : Change.decode(Ids.utf8(String.join("\n", page)))) {
+            if (DumpLine.involvesComments(change.key().subject())) {
+                deferred.merge(change);
+            } else {
+                Optional<DumpLine> line = DumpLine.of(change, comment -> Optional.empty());
+                if (line.isPresent()) {
+                    dump.add(line.get());
+                }
             }
-            lines += page.lines().size();
-        } while (page.more() && !shell.out().checkError());
-        return new ExportedForConsumer(file.toString(), lines, page.next());
+        }
+    }
+
+    private void count(DumpLine line) {
+        likes += line.isLike() ? 1 : 0;
+        baseCounts += line.isBase() ? 1 : 0;
+        comments += line.isComment() ? 1 : 0;
+        settings += line.setting().isEmpty() || line.isComment() ? 0 : 1;
     }
 
     private boolean isToFile() {
@@ -201,29 +310,6 @@ public final class ExportCommand extends ClientCommand {
         } finally {
             Files.deleteIfExists(partial);
         }
-    }
-
-    private void writeDump(AdminClient node, Writer out, boolean ndjson, Output output) throws IOException {
-        // Progress would mix with lines on the same terminal.
-        boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
-        Optional<String> cursor = Optional.empty();
-        do {
-            Optional<String> from = cursor;
-            ExportPage page = patiently(() -> node.export(from), output);
-            StringBuilder text = new StringBuilder();
-            for (DumpLine line : page.lines()) {
-                likes += line.isLike() ? 1 : 0;
-                baseCounts += line.isBase() ? 1 : 0;
-                comments += line.isComment() ? 1 : 0;
-                settings += line.setting().isEmpty() || line.isComment() ? 0 : 1;
-                text.append(ndjson ? json(line) : csv(line)).append('\n');
-            }
-            out.append(text).flush();
-            cursor = page.next();
-            if (progress) {
-                output.progress(cursor.isPresent() ? Text.count(likes, "like") : "");
-            }
-        } while (cursor.isPresent() && !shell.out().checkError());
     }
 
     private static String csv(DumpLine line) {

@@ -6,6 +6,7 @@ import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
+import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.Rebuild;
 import dev.likewise.cli.dump.Columns;
@@ -18,7 +19,6 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.NodeStatus;
-import dev.likewise.node.disk.Trees;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -169,8 +169,7 @@ public final class ImportCommand extends ClientCommand {
             if (!copied) {
                 return move(open(file, options, output), options.dumpedMicros(), nodes, names, output);
             }
-            Path directory = makeScratch();
-            try {
+            try (Scratch directory = new Scratch(scratch, shell, output)) {
                 Path copy = directory.resolve("lines");
                 if (archived) {
                     options = options(rebuild(copy, output), true);
@@ -178,30 +177,10 @@ public final class ImportCommand extends ClientCommand {
                     keep(copy);
                 }
                 return move(open(copy, options, output), options.dumpedMicros(), nodes, names, output);
-            } finally {
-                remove(directory);
             }
         } catch (IOException e) {
             String what = copied ? "cannot copy the input to a temporary file" : "cannot read " + file;
             throw Failure.usage(what + " (" + Failure.fileReason(e) + ")", e);
-        }
-    }
-
-    private Path makeScratch() throws IOException {
-        Path parent = scratch == null ? Path.of(System.getProperty("java.io.tmpdir")) : scratch;
-        if (!Files.isDirectory(parent)) {
-            Files.createDirectories(parent);
-        }
-        Path directory = Files.createTempDirectory(parent, "likewise-import-");
-        shell.stop().onStop(() -> remove(directory));
-        return directory;
-    }
-
-    private void remove(Path directory) {
-        try {
-            Trees.remove(directory);
-        } catch (IOException e) {
-            output().warning("cannot remove " + directory + " (" + Failure.fileReason(e) + "): remove it yourself");
         }
     }
 
@@ -216,12 +195,12 @@ public final class ImportCommand extends ClientCommand {
     private Instant rebuild(Path dump, Output output) throws IOException {
         Optional<Instant> limit =
                 Optional.ofNullable(until).map(date -> Instant.EPOCH.plus(micros("--until", date), ChronoUnit.MICROS));
-        try (Rebuild rebuild = Rebuild.in(dump.resolveSibling("registers"));
+        try (MergedRegisters registers = MergedRegisters.in(dump.resolveSibling("registers"));
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
-            Instant last = rebuild.read(
+            Instant last = new Rebuild(registers).read(
                     input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
-            rebuild.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
+            registers.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));
         }

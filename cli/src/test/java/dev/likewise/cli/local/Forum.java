@@ -3,9 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
-import dev.likewise.cli.client.AdminClient;
-import dev.likewise.cli.client.Trust;
-import dev.likewise.cli.client.Who;
+import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
 import dev.likewise.crdt.Ids;
@@ -21,11 +19,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A real node whose users do all that an export must carry. It also tells what these users then see. */
@@ -71,9 +68,17 @@ public final class Forum implements AutoCloseable {
 
     /** Runs a command against this node. */
     public CommandRun run(String command, String... more) {
-        return CommandRun.withNodes(
-                Stream.concat(Stream.of(command, "--admin", admin(), "--url", url()), Stream.of(more))
-                        .toArray(String[]::new));
+        return run(node, command, more);
+    }
+
+    /** Runs a command against a node. {@code export} refuses options for both ports, so it gets only the admin port. */
+    static CommandRun run(Node node, String command, String... more) {
+        List<String> line = new ArrayList<>(List.of(command, "--admin", NodeCommand.url(node.adminAddress())));
+        if (!command.equals("export")) {
+            line.addAll(List.of("--url", NodeCommand.url(node.httpAddress())));
+        }
+        line.addAll(List.of(more));
+        return CommandRun.withNodes(line.toArray(String[]::new));
     }
 
     /** Runs a command that must succeed. */
@@ -104,17 +109,19 @@ public final class Forum implements AutoCloseable {
 
     /** All lines of this node's export. */
     public List<DumpLine> lines() {
-        List<DumpLine> lines = new ArrayList<>();
-        try (AdminClient client = new AdminClient(
-                URI.create(admin()), false, Who.ANONYMOUS, Trust.USUAL, Duration.ofSeconds(30), line -> {})) {
-            Optional<String> cursor = Optional.empty();
-            do {
-                AdminClient.ExportPage page = client.export(cursor);
-                lines.addAll(page.lines());
-                cursor = page.next();
-            } while (cursor.isPresent());
-        }
-        return lines;
+        return ok("export", "--json").lines().stream().map(line -> dumpLine(read(line))).toList();
+    }
+
+    private static DumpLine dumpLine(JsonObject json) {
+        return new DumpLine(
+                json.optionalText("post").orElse(""),
+                json.optionalText("user").orElse(""),
+                Dates.parse(json.text("date"), ZoneOffset.UTC),
+                json.has("base_count") ? json.number("base_count") : DumpLine.NO_BASE,
+                json.optionalText("setting").orElse(""),
+                json.has("reaction_kind") ? (int) json.number("reaction_kind") : 0,
+                json.optionalText("setting_key").orElse(""),
+                json.optionalText("setting_value").orElse(""));
     }
 
     /** Adds a comment, or a reply if there is a parent, and returns its id. */

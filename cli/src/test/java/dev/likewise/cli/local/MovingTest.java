@@ -343,8 +343,7 @@ class MovingTest {
 
     /** Runs a command whose first node is this one. */
     private static CommandRun run(Node node, String command, String... more) {
-        Stream<String> start = Stream.of(command, "--admin", admin(node), "--url", NodeCommand.url(node.httpAddress()));
-        return CommandRun.withNodes(Stream.concat(start, Stream.of(more)).toArray(String[]::new));
+        return Forum.run(node, command, more);
     }
 
     private static CommandRun ok(CommandRun run) {

@@ -128,7 +128,7 @@ public final class NodeHttp implements AutoCloseable {
                     new Dispatcher(
                             new Router(role.adminRoutes()),
                             auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
-                            Identification.NONE,
+                            Identification.OPERATOR,
                             Cors.NONE,
                             settings.limits(),
                             Mount.NONE,

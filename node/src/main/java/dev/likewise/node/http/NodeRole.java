@@ -58,6 +58,7 @@ final class NodeRole implements Role {
     public List<RouteSpec> adminRoutes() {
         List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, services.pool()));
         routes.addAll(comments.adminRoutes());
+        routes.add(feeds.exportSpec());
         routes.add(gateways.spec());
         routes.add(StaticResource.OPEN_API);
         routes.addAll(Console.OPERATOR.routes());

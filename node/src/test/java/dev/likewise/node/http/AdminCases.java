@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class AdminCases {
     private static final String AUDITS = "/v1/admin/audits/";
     private static final String IMPORT = "/v1/admin/import";
-    private static final String EXPORT = "/v1/admin/export";
+    private static final String EXPORT = "/v1/export";
     private static final String LINK = "/v1/admin/links/{peer}";
 
     private AdminCases() {}
@@ -179,7 +179,8 @@ final class AdminCases {
         };
         ApiCase in = ApiCase.of("an import", "POST", IMPORT, IMPORT + "?dry_run=false&dumped_us=1600000000000000")
                 .sending("application/x-ndjson", lines);
-        ApiCase out = ApiCase.of("an export", "GET", EXPORT, EXPORT).after(imported);
+        ApiCase out = ApiCase.of("an export by an operator", "GET", EXPORT, EXPORT + "?of=everything")
+.onAdminPort().on(TestNodes::withTokens).after(imported);
         return List.of(
                 in,
                 in.named("an import with an unclear dry run")
@@ -197,11 +198,9 @@ final class AdminCases {
                 in.named("an import that the disk does not take")
                         .after(running -> running.node.failing = true)
                         .refused(503, "outcome-unknown"),
-                out.named("the second page").to(EXPORT + "?cursor=MQ"),
                 out,
-                out.named("the third page").to(EXPORT + "?cursor=Mg"),
-                out.named("the last page").to(EXPORT + "?cursor=Mw"),
-                out.named("a page after the last").to(EXPORT + "?cursor=NA").refusedFor("cursor"),
+                out.named("an export without the admin token").on(TestNodes::withAdminToken).refused(401, "unauthorized"),
+                out.named("an export for a foreign page").with("Origin", "https://evil.example").refused(403, "foreign-request"),
                 out.named("an export at a node that joins")
                         .after(running -> running.node.joining = true)
                         .refused(503, "not-readable"),

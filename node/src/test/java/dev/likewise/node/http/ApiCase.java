@@ -72,6 +72,11 @@ record ApiCase(String name, Supplier<RunningNode> node, Consumer<RunningNode> gi
         return new ApiCase(name, node, given, other, outcome);
     }
 
+    /** For an operation that both ports serve. */
+    ApiCase onAdminPort() {
+        return asking(new Call(true, call.method, call.template, call.target, call.headers, call.body));
+    }
+
     ApiCase by(String method) {
         return asking(new Call(call.admin, method, call.template, call.target, call.headers, call.body));
     }

@@ -90,7 +90,7 @@ class AutobahnTest {
         Dispatcher dispatcher = new Dispatcher(
                 new Router(List.of(echo)),
                 Gate.OPEN,
-                Identification.NONE,
+                Identification.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
                 Mount.NONE,

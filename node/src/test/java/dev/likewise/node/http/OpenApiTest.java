@@ -115,7 +115,7 @@ class OpenApiTest {
 
     private static Set<String> documented(boolean admin) {
         return document.operations().stream()
-                .filter(operation -> operation.isTagged("admin") == admin)
+                .filter(operation -> operation.isTagged("admin") == admin || operation.isTagged("both-ports"))
                 .map(Operation::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -1,76 +1,24 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.Archive.Commit;
 import dev.likewise.cli.consumer.archive.Archive.Part;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.crdt.Ids;
-import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
-import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteOptions;
 
 /**
- * Folds the newest complete export of an archive, and the changes after it, into the registers that win. They are kept in
- * a scratch RocksDB, so only one file of the archive is in memory. For one thread.
+ * Reads the newest complete export of an archive and the changes after it, one file at a time. For one thread.
+ *
+ * @param registers receives all that is read
  */
-public final class Rebuild implements AutoCloseable {
-    private static final int BLOOM_BITS = 10;
-
-    // The first byte of a key.
-    /** relation, subject, 0, member → the change that wins. */
-    private static final byte REGISTERS = 'r';
-    /** The id of a comment → relation, subject. Lines about a comment need its post, which may be in another shard. */
-    private static final byte PLACES = 'p';
-
-    /** Takes the lines of the import. */
-    @FunctionalInterface
-    public interface Lines {
-        void add(DumpLine line) throws IOException;
-    }
-
-    private final Path directory;
-    private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
-    private final Options options = new Options()
-            .setCreateIfMissing(true)
-            .setAvoidFlushDuringShutdown(true)
-            .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(bloom));
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-    private final RocksDB db;
-
-    private Rebuild(Path directory) {
-        this.directory = directory;
-        try {
-            db = RocksDB.open(options, directory.toString());
-        } catch (RocksDBException e) {
-            closeOptions();
-            throw failed(e);
-        }
-    }
-
-    /** @param directory for the scratch files; it must not exist, and the caller removes it after {@link #close} */
-    public static Rebuild in(Path directory) {
-        RocksDB.loadLibrary();
-        return new Rebuild(directory);
-    }
-
+public record Rebuild(MergedRegisters registers) {
     /**
      * Reads and checks all files that the rebuild needs.
      *
@@ -89,13 +37,11 @@ public final class Rebuild implements AutoCloseable {
             return read(new Archive(target), until, note, progress);
         } catch (IOException e) {
             throw ArchiveOptions.unusable(place, e);
-        } catch (RocksDBException e) {
-            throw failed(e);
         }
     }
 
     private Instant read(Archive archive, Optional<Instant> until, Consumer<String> note, Consumer<String> progress)
-            throws IOException, RocksDBException {
+            throws IOException {
         archive.checkFormat();
         Optional<Instant> whole = Optional.empty();
         try {
@@ -115,7 +61,7 @@ public final class Rebuild implements AutoCloseable {
                     // Later files of an export are those of one that was never complete.
                     if (part.isExport() == isExport) {
                         List<Change> some = archive.read(part);
-                        fold(some);
+                        some.forEach(registers::merge);
                         changes += isExport ? 0 : some.size();
                     }
                 }
@@ -133,80 +79,5 @@ public final class Rebuild implements AutoCloseable {
                             + whole.map(JsonText::time).orElse("DATE"),
                     e);
         }
-    }
-
-    private void fold(List<Change> changes) throws RocksDBException {
-        for (Change change : changes) {
-            RegisterKey register = change.key();
-            Subject subject = register.subject();
-            byte[] key = key(REGISTERS, subject.relation(), subject.id() + '\0' + register.member());
-            byte[] held = db.get(key);
-            if (held == null || change.winsOver(Change.decode(held).get(0))) {
-                db.put(unlogged, key, Change.encode(List.of(change)));
-                if (Relation.holdsComments(subject.relation()) && change.present()) {
-                    db.put(unlogged, key(PLACES, 0, register.member()), key(PLACES, subject.relation(), subject.id()));
-                } else if (Relation.holdsComments(subject.relation())) {
-                    db.delete(unlogged, key(PLACES, 0, register.member()));
-                }
-            }
-        }
-    }
-
-    /** Gives a line for each register that is present. */
-    public void writeTo(Lines lines) throws IOException {
-        try (RocksIterator at = db.newIterator()) {
-            for (at.seek(new byte[] {REGISTERS}); at.isValid(); at.next()) {
-                Change change = Change.decode(at.value()).get(0);
-                DumpLine.Held held = new DumpLine.Held(
-                        change.key(),
-                        change.weight(),
-                        change.kind(),
-                        change.body(),
-                        change.since(),
-                        change.version().time());
-                Optional<DumpLine> line = DumpLine.of(held, this::placeOf);
-                if (line.isPresent()) {
-                    lines.add(line.get());
-                }
-            }
-            at.status();
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
-    }
-
-    private Optional<Subject> placeOf(String comment) {
-        try {
-            return Optional.ofNullable(db.get(key(PLACES, 0, comment)))
-                    .map(place ->
-                            new Subject(place[1], new String(place, 2, place.length - 2, StandardCharsets.UTF_8)));
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
-    }
-
-    private static byte[] key(byte table, int relation, String text) {
-        byte[] bytes = Ids.utf8(text);
-        return ByteBuffer.allocate(2 + bytes.length)
-                .put(table)
-                .put((byte) relation)
-                .put(bytes)
-                .array();
-    }
-
-    private Failure failed(RocksDBException e) {
-        return Failure.usage("cannot use " + directory + " (" + e.getMessage() + "): give another --scratch", e);
-    }
-
-    @Override
-    public void close() {
-        db.close();
-        closeOptions();
-    }
-
-    private void closeOptions() {
-        unlogged.close();
-        options.close();
-        bloom.close();
     }
 }

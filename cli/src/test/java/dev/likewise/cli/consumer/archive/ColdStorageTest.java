@@ -8,6 +8,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.Main;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.Follower;
+import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.Archive.Commit;
 import dev.likewise.cli.consumer.archive.Archiver.Schedule;
 import dev.likewise.cli.consumer.archive.RunningArchiver.Fault;
@@ -516,9 +517,9 @@ class ColdStorageTest {
 
     private Set<DumpLine> archived(Optional<Instant> until) throws IOException {
         Set<DumpLine> lines = new HashSet<>();
-        try (Rebuild rebuild = Rebuild.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
-            rebuild.read(place, access(), until, note -> {}, progress -> {});
-            rebuild.writeTo(lines::add);
+        try (MergedRegisters registers = MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
+            new Rebuild(registers).read(place, access(), until, note -> {}, progress -> {});
+            registers.writeTo(lines::add);
         }
         return lines;
     }

@@ -3,6 +3,7 @@ package dev.likewise.node.http.admin;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.http.events.FeedQuery;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
@@ -39,7 +40,7 @@ public final class AdminApi {
 
         ChangeRoutes changes =
                 new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
-        MovingRoutes moving = new MovingRoutes(
+        ImportRoute imports = new ImportRoute(
                 backend.taps(), backend.cell(), backend.reads(), backend.view(), backend.clock(), pool);
         ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         CellRoutes cells = new CellRoutes(backend.cell(), pool);
@@ -57,8 +58,7 @@ public final class AdminApi {
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:divide", division::divide),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/cells:give-up", division::giveUp),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/backup", changes::backUp),
-                RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", moving::importLines),
-                RouteSpec.get("/v1/admin/export", Media.NDJSON, moving::export),
+                RouteSpec.changeWithLines(HttpMethod.POST, "/v1/admin/import", imports),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures", erasures::order),
                 RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/erasures:audit", erasures::audit),
                 RouteSpec.get("/v1/admin/state", node::digests),
@@ -81,6 +81,7 @@ public final class AdminApi {
         routes.add(RouteSpec.get(
                 "/v1/admin/status",
                 (request, responder) -> responder.respond(json(HttpResponseStatus.OK, status.get()))));
+        routes.add(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, askANode));
         routes.add(RouteSpec.get("/v1/admin/{what}", askANode));
         routes.add(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", askANode));
         routes.add(RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", askANode));

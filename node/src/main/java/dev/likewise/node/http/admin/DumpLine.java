@@ -12,6 +12,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Change;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.replication.replica.Input.Dated;
@@ -46,7 +47,7 @@ public record DumpLine(
         int reactionKind,
         String settingKey,
         String settingValue) {
-    /** The most lines of one request or answer. */
+    /** The most lines of one request. */
     public static final int LINES_MAX = 10_000;
 
     /** The {@link #baseCount} of a line that is no base count. */
@@ -81,24 +82,6 @@ public record DumpLine(
         /** The name in the API. */
         public String label() {
             return label;
-        }
-    }
-
-    /**
-     * What a register holds, without its credits.
-     *
-     * @param changed the time of its stamp
-     */
-    public record Held(
-            RegisterKey key, int weight, int kind, Body body, HybridTimestamp since, HybridTimestamp changed) {
-        Held(RegisterKey key, Register register) {
-            this(
-                    key,
-                    register.weight(),
-                    register.kind(),
-                    register.body(),
-                    register.since(),
-                    register.stamp().time());
         }
     }
 
@@ -167,22 +150,27 @@ public record DumpLine(
      *
      * @param places finds, by the id of a comment or a reply, the subject that has it as a member
      */
-    public static Optional<DumpLine> of(Held held, Function<String, Optional<Subject>> places) {
-        RegisterKey key = held.key();
-        if (held.weight() == 0) {
+    public static Optional<DumpLine> of(Change change, Function<String, Optional<Subject>> places) {
+        RegisterKey key = change.key();
+        if (!change.present()) {
             return Optional.empty();
         }
         Optional<DumpLine> line = key.isBase()
                 ? Optional.empty()
-                : DumpSetting.of(key.subject()).flatMap(setting -> setting.line(held, places));
+                : DumpSetting.of(key.subject()).flatMap(setting -> setting.line(change, places));
         if (line.isPresent() || key.subject().relation() != Relation.LIKE) {
             return line;
         }
         String post = key.subject().id();
         return Optional.of(
                 key.isBase()
-                        ? new DumpLine(post, "", held.changed().micros(), held.weight(), "")
-                        : new DumpLine(post, key.member(), held.since().micros(), NO_BASE, "", held.kind(), "", ""));
+                        ? new DumpLine(post, "", change.version().time().micros(), change.weight(), "")
+                        : new DumpLine(post, key.member(), change.since().micros(), NO_BASE, "", change.kind(), "", ""));
+    }
+
+    /** Whether {@link #of} needs the places of comments for the registers of a subject, or finds such a place in them. */
+    public static boolean involvesComments(Subject subject) {
+        return DumpSetting.of(subject).filter(DumpSetting::isAboutComment).isPresent();
     }
 
     /** Whether this line is a comment or a reply. */

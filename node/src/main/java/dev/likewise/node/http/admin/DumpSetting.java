@@ -6,6 +6,7 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Change;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.http.admin.DumpValues.Written;
 import dev.likewise.node.http.comments.CommentIds;
@@ -202,11 +203,11 @@ enum DumpSetting {
      *
      * @param places see {@link DumpLine#of}
      */
-    Optional<DumpLine> line(DumpLine.Held held, Function<String, Optional<Subject>> places) {
-        Subject set = held.key().subject();
+    Optional<DumpLine> line(Change change, Function<String, Optional<Subject>> places) {
+        Subject set = change.key().subject();
         String id = this == COMMENT_LIKE ? set.id().substring(Relation.COMMENT_PREFIX.length()) : set.id();
         Function<Part, String> texts =
-                part -> part == subject ? id : part == member ? held.key().member() : "";
+                part -> part == subject ? id : part == member ? change.key().member() : "";
         String key = texts.apply(isAboutComment() ? Part.COMMENT : Part.KEY);
         Optional<String> post = Optional.of(texts.apply(Part.POST));
         if (set.relation() == Relation.REPLY) {
@@ -215,20 +216,20 @@ enum DumpSetting {
             post = postOf(places.apply(key), places);
         }
         String user = texts.apply(Part.USER);
-        String value = DumpValues.value(relation, held.body());
+        String value = DumpValues.value(relation, change.body());
         if (this == COMMENT) {
-            Comment comment = Comment.of(held.kind(), held.body());
+            Comment comment = Comment.of(change.kind(), change.body());
             user = comment.author();
             value = new Written(
                             comment,
                             set.relation() == Relation.REPLY ? id : "",
-                            held.body().rank())
+                            change.body().rank())
                     .value();
         }
         // Of these the last change decides who wins. The others show since when they exist.
-        boolean changes = hasValue() || has(Part.FLAG) || this == AUTHOR || this == ADOPTED;
-        long date = (changes ? held.changed() : held.since()).micros();
-        int kind = this == REACTION ? set.relation() - relation : this == COMMENT_LIKE ? held.kind() : 0;
+        boolean byVersion = hasValue() || has(Part.FLAG) || this == AUTHOR || this == ADOPTED;
+        long date = (byVersion ? change.version().time() : change.since()).micros();
+        int kind = this == REACTION ? set.relation() - relation : this == COMMENT_LIKE ? change.kind() : 0;
         return post.isEmpty() || user.equals(Relation.UNKNOWN_LIKERS)
                 ? Optional.empty()
                 : Optional.of(new DumpLine(post.get(), user, date, DumpLine.NO_BASE, label(), kind, key, value));

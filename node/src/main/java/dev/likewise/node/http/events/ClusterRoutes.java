@@ -40,7 +40,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * {@code GET /v1/changes} and {@code GET /v1/export}: the writes of the whole cluster, and the state from which a consumer
@@ -65,11 +64,14 @@ public final class ClusterRoutes {
 
     /** The lines of the routing table. */
     public List<RouteSpec> specs() {
-        return Stream.of(
-                        RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, this::changes),
-                        RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export))
-                .map(spec -> LikesApi.onceJoined(services.view(), spec))
-                .toList();
+        return List.of(
+                LikesApi.onceJoined(services.view(), RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, this::changes)),
+                exportSpec());
+    }
+
+    /** The export, which the admin port serves too. */
+    public RouteSpec exportSpec() {
+        return LikesApi.onceJoined(services.view(), RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export));
     }
 
     private void changes(Request request, Responder responder) {
@@ -162,7 +164,10 @@ public final class ClusterRoutes {
         requireCell(request);
         Function<ClusterReader, Response> page = reader -> {
             notBefore.ifPresent(position -> requireNotBehind(reader, position));
-            return export(reader, query.of(), after, query.limit());
+            Response lines = export(reader, query.of(), after, query.limit());
+            // If the cell was split during the read, the page lacks the other half.
+            requireCell(request);
+            return lines;
         };
         services.pool().runBulk(responder, () -> responder.respond(read(page)));
     }

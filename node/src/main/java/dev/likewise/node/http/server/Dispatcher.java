@@ -43,8 +43,11 @@ public final class Dispatcher {
     /** Finds the caller of a request. */
     @FunctionalInterface
     public interface Identification {
-        /** Leaves every caller anonymous. */
-        Identification NONE = (request, responder, next) -> next.run();
+        /** Grants all scopes, without a user. For a port whose {@link Gate} admits only operators. */
+        Identification OPERATOR = (request, responder, next) -> {
+            request.setCaller(new Caller(null, Set.of(), true));
+            next.run();
+        };
 
         /**
          * Sets {@link Request#caller} and runs {@code next}, at once or later on {@link Responder#executor}. If the

@@ -1,0 +1,165 @@
+package dev.likewise.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.FakeNode;
+import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.FakeNode.Request;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.UserRange;
+import dev.likewise.node.Node;
+import dev.likewise.node.TestCells;
+import dev.likewise.node.TestCluster;
+import dev.likewise.node.gateway.Gateway;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Where {@code export} reads from, and who may do so. {@code MovingTest} checks the content of the files. */
+class ExportCommandTest {
+    private static final String HEADER = "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value";
+    private static final String DATE = "2020-01-01T00:00:00.000000Z";
+    private static final String COMMENT = "015b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
+
+    @TempDir
+    Path dir;
+
+    /** Likes for all cells, and a like of a comment, whose register does not name the post. */
+    private static List<String> dump() {
+        List<String> lines = new ArrayList<>(List.of(
+                HEADER,
+                "p,ann," + DATE + ",,comment,," + COMMENT
+                        + ",\"{\"\"status\"\":\"\"visible\"\",\"\"text\"\":\"\"hi\"\"}\"",
+                "p,bob," + DATE + ",,comment_like,," + COMMENT + ","));
+        IntStream.range(0, 20).forEach(user -> lines.add("p,u" + user + "," + DATE + ",,,,,"));
+        return lines;
+    }
+
+    private void importDump(String options) throws IOException {
+        succeeds("import " + Files.write(dir.resolve("dump.csv"), dump()) + " " + options);
+    }
+
+    private static CommandRun run(String line) {
+        return CommandRun.withNodes(line.split(" "));
+    }
+
+    private static CommandRun succeeds(String line) {
+        CommandRun run = run(line);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
+        return run;
+    }
+
+    private static String url(InetSocketAddress address) {
+        return "http://127.0.0.1:" + address.getPort();
+    }
+
+    @Test
+    void theAdminTokenOrTheScopeIsRequiredAndSufficient() throws IOException {
+        Path secret = Files.writeString(dir.resolve("secret"), "s".repeat(40));
+        Path adminToken = Files.writeString(dir.resolve("admin-token"), "a".repeat(40));
+        Path settings = Files.writeString(
+                dir.resolve("settings"), "auth=jwt\njwt-secret-file=" + secret + "\nadmin-token-file=" + adminToken);
+        try (TestCluster cluster = new TestCluster(dir.resolve("data"))) {
+            Node node = cluster.start(cluster.config("us").with("found", "true").with("config", settings.toString()));
+            String admin = "--admin " + url(node.adminAddress());
+            String operator = admin + " --admin-token-file " + adminToken;
+            String open = "export --url " + url(node.httpAddress()) + " --token-file ";
+            importDump(operator);
+            Path file = dir.resolve("all.csv");
+            Path scratch = dir.resolve("scratch");
+
+            succeeds("export " + file + " --scratch " + scratch + " " + operator);
+
+            assertThat(Files.readAllLines(file)).containsAll(dump());
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+            assertThat(scratch).isEmptyDirectory();
+            assertThat(succeeds("export --of counts " + operator).lines())
+                    .containsExactly("{\"post\":\"p\",\"count\":20}");
+            assertThat(succeeds(open + token(secret, "events:everything")).lines())
+                    .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file));
+            assertThat(run(open + token(secret, "events:read")).err()).contains("403", "events:everything");
+            assertThat(run(open + adminToken).err()).contains("401");
+            assertThat(run("export " + admin).err()).contains("401");
+        }
+    }
+
+    private Path token(Path secret, String scope) throws IOException {
+        CommandRun made = succeeds("token --user app --scope " + scope + " --secret-file " + secret);
+        return Files.writeString(dir.resolve("token"), made.out());
+    }
+
+    @Test
+    void cellsAreExportedWithOrWithoutAGatewayButNeverInPart() throws IOException {
+        try (TestCells cells = new TestCells(dir.resolve("data"))) {
+            cells.cell("a", "us");
+            Node b = cells.cell("b", "us").get("us");
+            Gateway gateway = cells.gateway("us");
+            String admin = "--admin " + url(b.adminAddress());
+            importDump(admin);
+
+            List<String> lines = succeeds("export " + admin).lines();
+
+            assertThat(lines).containsAll(dump()).doesNotHaveDuplicates();
+            assertThat(succeeds("export --url " + url(gateway.httpAddress())).lines())
+                    .containsExactlyInAnyOrderElementsOf(lines);
+            assertThat(run("export --url " + url(b.httpAddress())).err()).contains("421", "gateway");
+            assertThat(run("export --of likes " + admin).err()).contains("only a gateway");
+        }
+    }
+
+    @Test
+    void aSplitDuringTheExportFailsItAndLeavesNoFile() throws IOException {
+        try (FakeNode node = new FakeNode("us")) {
+            node.answering(request -> switch (request.path()) {
+                case "/v1/admin/cells" -> cells(node, node.requests().stream().anyMatch(ExportCommandTest::isExport));
+                case "/v1/export" ->
+                    new Reply(200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "c", "Likewise-More", "false"));
+                default -> Reply.json(StatusCommandTest.status());
+            });
+
+            CommandRun run = run("export " + dir.resolve("all.csv") + " --admin " + node.url());
+
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REFUSED);
+            assertThat(run.err()).contains("a cell has divided meanwhile");
+            assertThat(dir).isEmptyDirectory();
+        }
+    }
+
+    private static boolean isExport(Request request) {
+        return request.path().equals("/v1/export");
+    }
+
+    private static Reply cells(FakeNode node, boolean split) {
+        return Reply.json("""
+                {"cell":"a","range":{"from":0,"to":%d},"dividing":false,"version":1,
+                "cells":[{"name":"a","version":1,"from":0,"urls":["%s"]}]}
+                """.formatted(split ? UserRange.ALL.middle() : UserRange.POSITIONS, node.url()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--admin a:1 --url a:2",
+                "--admin a:1 --token-file token",
+                "--url a:2 --admin-token-file token",
+                "--of likes --scratch dir"
+            })
+    void optionsThatWouldBeIgnoredAreRejected(String options) {
+        CommandRun run = run("export " + options);
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).containsAnyOf("but not both", "has no use");
+    }
+}

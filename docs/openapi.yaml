@@ -886,11 +886,18 @@ paths:
   /v1/trending:
     get:
       operationId: trending
-      tags: [likes]
+      tags: [likes, both-ports]
+      security:
+        - {}
+        - token: []
+        - adminToken: []
       summary: The posts with the most likes in the last minute, in all regions.
       description: |
         Needs the scope `trending:read` under `auth jwt`, unless `trending-visibility` is `everyone`. Posts with hidden
         counts are left out. `docs/viewers.md` says how exact the numbers are.
+
+        A node's admin port needs no scope. It ranks the posts by `taps_per_second`, which only that port shows, and
+        includes posts with hidden counts and, as `~comment:ID`, the likes of comments.
       parameters:
         - name: limit
           in: query
@@ -901,7 +908,7 @@ paths:
             default: 10
       responses:
         "200":
-          description: the posts, the most likes first
+          description: the posts, the most likes first; on the admin port, the most taps first
           content:
             application/json:
               schema:
@@ -2193,36 +2200,6 @@ paths:
             application/openmetrics-text:
               schema:
                 type: string
-        "403":
-          $ref: "#/components/responses/Problem"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/top:
-    get:
-      operationId: top
-      tags: [admin]
-      security:
-        - {}
-        - adminToken: []
-      summary: The posts that are tapped most on this node.
-      parameters:
-        - name: n
-          in: query
-          description: how many posts at most
-          schema:
-            type: integer
-            minimum: 1
-            maximum: 100
-            default: 10
-      responses:
-        "200":
-          description: the hottest post first; a post with less than a thousandth of all taps may be missing
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/HotPosts"
-        "400":
-          $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         default:
@@ -4920,7 +4897,11 @@ components:
         likes_per_minute:
           description: the likes that were made in the minute before `until`, and are not taken back
           type: integer
-          minimum: 1
+          minimum: 0
+        taps_per_second:
+          description: only on the admin port; the likes and unlikes that this node accepted, as a mean over ten seconds
+          type: number
+          minimum: 0
         change:
           description: how many likes more than in the minute before that; negative for fewer
           type: integer
@@ -5069,28 +5050,6 @@ components:
         status:
           type: string
           const: ok
-    HotPost:
-      type: object
-      required: [post, taps_per_second]
-      properties:
-        post:
-          $ref: "#/components/schemas/Id"
-        taps_per_second:
-          description: likes and unlikes that this node took, over the last `window_seconds`
-          type: number
-          exclusiveMinimum: 0
-    HotPosts:
-      type: object
-      required: [posts, window_seconds]
-      properties:
-        posts:
-          type: array
-          maxItems: 100
-          items:
-            $ref: "#/components/schemas/HotPost"
-        window_seconds:
-          type: integer
-          minimum: 1
     Peers:
       type: object
       required: [peers]

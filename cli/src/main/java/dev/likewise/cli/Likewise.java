@@ -23,7 +23,6 @@ import dev.likewise.cli.command.PeersCommand;
 import dev.likewise.cli.command.RetireCommand;
 import dev.likewise.cli.command.StatusCommand;
 import dev.likewise.cli.command.TapCommand;
-import dev.likewise.cli.command.TopCommand;
 import dev.likewise.cli.command.TrendingCommand;
 import dev.likewise.cli.command.VectorCommand;
 import dev.likewise.cli.command.ViewCommand;
@@ -118,7 +117,6 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new PeersCommand(shell))
                 .addSubcommand(new MembersCommand(shell))
                 .addSubcommand(CellsCommand.commandLine(shell))
-                .addSubcommand(new TopCommand(shell))
                 .addSubcommand(new RetireCommand(shell))
                 .addSubcommand(new EraseCommand.Forget(shell))
                 .addSubcommand(new EraseCommand.VoidUsers(shell))

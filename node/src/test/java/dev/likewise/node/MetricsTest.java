@@ -13,11 +13,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -167,13 +169,15 @@ class MetricsTest {
         for (int user = 0; user < 30; user++) {
             cluster.tap(cluster.eu, "POST", user % 3 == 0 ? "warm" : "hot", "h" + user);
         }
-        JsonNode top = new ObjectMapper()
-                .readTree(Scrape.get(cluster.eu.adminAddress(), "/v1/admin/top?n=2")
-                        .body());
-
-        assertThat(top.path("window_seconds").asInt()).isEqualTo(10);
-        assertThat(top.path("posts").findValuesAsText("post")).containsExactly("hot", "warm");
-        assertThat(top.path("posts").get(0).path("taps_per_second").asDouble()).isBetween(0.1, 2.0);
+        // The node reuses its figures for a second.
+        Awaitility.await().atMost(Duration.ofSeconds(8)).untilAsserted(() -> {
+            JsonNode posts = new ObjectMapper()
+                    .readTree(Scrape.get(cluster.eu.adminAddress(), "/v1/trending?limit=2")
+                            .body())
+                    .path("posts");
+            assertThat(posts.findValuesAsText("post")).containsExactly("hot", "warm");
+            assertThat(posts.get(0).path("taps_per_second").asDouble()).isBetween(0.1, 2.0);
+        });
         Scrape scrape = scrape(cluster.eu);
         assertThat(scrape.sum("likewise_hot_post_taps_per_second", "rank", "1"))
                 .isGreaterThanOrEqualTo(scrape.sum("likewise_hot_post_taps_per_second", "rank", "2"))

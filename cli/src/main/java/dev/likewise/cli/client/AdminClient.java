@@ -11,8 +11,6 @@ import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
-import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.Digests;
@@ -182,13 +180,10 @@ public final class AdminClient implements AutoCloseable {
                 get("metrics"), answer -> Metrics.of(new String(answer.body(), StandardCharsets.UTF_8))));
     }
 
-    /**
-     * The posts with the most taps on this node.
-     *
-     * @param n how many, from 1 to {@link HotPosts#POSTS_MAX}
-     */
-    public Answer<Top> top(int n) {
-        return caller.send(get("v1", "admin", "top").withQuery("n", Integer.toString(n)), Top.class);
+    /** The posts with the most taps on this node, as {@code GET /v1/trending} says on the admin port. */
+    public Answer<List<JsonObject>> trending(int limit) {
+        return caller.send(
+                get("v1", "trending").withQuery("limit", Integer.toString(limit)), json -> json.list("posts"));
     }
 
     /** A setting of the node as text; empty if it has no value or the node does not know it. */

@@ -198,8 +198,8 @@ public final class ImportCommand extends ClientCommand {
         try (MergedRegisters registers = MergedRegisters.in(dump.resolveSibling("registers"));
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
-            Instant last = new Rebuild(registers).read(
-                    input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
+            Instant last = new Rebuild(registers)
+                    .read(input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
             registers.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));

@@ -1,7 +1,10 @@
 package dev.likewise.cli.command;
 
+import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.Who;
+import dev.likewise.cli.command.Polling.WatchOptions;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -10,23 +13,30 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise trending}. */
 @Command(
         name = "trending",
         description = "Shows the posts with the most likes in the last minute, in all regions, and the change against"
-                + " the minute before.",
+                + " the minute before; or those with the most taps on one node.",
         footer = {
             "",
             "A token needs the scope trending:read, unless the node shows the list to everyone.",
+            "--watch --json prints one object for each change.",
             "",
             "Examples:",
             "  likewise trending",
-            "  likewise trending -n 3 --json"
+            "  likewise trending -n 3 --json",
+            "  likewise trending --taps --watch --every 2s --admin http://127.0.0.1:7081"
         })
 public final class TrendingCommand extends ClientCommand {
     @Option(
@@ -35,6 +45,18 @@ public final class TrendingCommand extends ClientCommand {
             defaultValue = "10",
             description = "How many, 1 to " + HotPosts.POSTS_MAX + " (default: ${DEFAULT-VALUE}).")
     int n;
+
+    @Option(
+            names = "--taps",
+            description = "Rank by the taps on one node in the last " + HotPosts.WINDOW_SECONDS + " seconds, including"
+                    + " unlikes, repeats and posts with hidden counts. Reads the admin port; --admin implies it.")
+    boolean taps;
+
+    @Mixin
+    WatchOptions watch;
+
+    private List<Map<String, Object>> shown;
+    private boolean away;
 
     public TrendingCommand(Shell shell) {
         super(shell);
@@ -45,32 +67,91 @@ public final class TrendingCommand extends ClientCommand {
         if (n < 1 || n > HotPosts.POSTS_MAX) {
             throw Failure.usage("-n: " + n + " (expected: 1 to " + HotPosts.POSTS_MAX + ")");
         }
-        Who who = who();
-        Answer<List<JsonObject>> answer = nearest().call(node -> node.trending(who, n));
-        if (!answer.body().flag("complete")) {
-            output.warning(answer.label() + " started less than two minutes ago, so it may lack likes");
+        boolean byTaps = usesAdminPort(taps);
+        if (taps && !byTaps) {
+            throw Failure.usage("--taps reads the admin port: give --admin and --admin-token-file instead");
         }
-        if (output.isJson()) {
-            output.json(answer.bodyWithNode());
-        } else if (output.isQuiet()) {
-            answer.value().forEach(post -> output.line(Text.printable(post.text("post"))));
-        } else if (answer.value().isEmpty()) {
-            output.line("no likes in the last minute");
-        } else {
-            output.table(table(answer.value()));
+        Supplier<Answer<List<JsonObject>>> source = byTaps ? adminPort() : publicPort();
+        Answer<List<JsonObject>> first = source.get();
+        if (!first.body().flag("complete")) {
+            output.warning(first.label() + " started less than two minutes ago, so it may lack likes");
         }
+        printIfChanged(first, byTaps, output);
+        watch.again(shell.time(), () -> poll(source, output).ifPresent(next -> printIfChanged(next, byTaps, output)));
         return ExitCode.OK;
     }
 
-    private static Table table(List<JsonObject> posts) {
-        Table table = new Table("POST", "LIKES/MIN", "CHANGE");
-        for (JsonObject post : posts) {
-            if (post.optionalFlag("hidden")) {
-                table.row(post.text("post"), "hidden", "");
-            } else {
-                String change = String.format(Locale.ROOT, "%+,d", post.number("change"));
-                table.row(post.text("post"), post.number("likes_per_minute"), change);
+    private Supplier<Answer<List<JsonObject>>> adminPort() {
+        AdminClient node = adminClient("trending asks one node");
+        return () -> node.trending(n);
+    }
+
+    private Supplier<Answer<List<JsonObject>>> publicPort() {
+        Nearest nodes = nearest();
+        Who who = who();
+        return () -> nodes.call(node -> node.trending(who, n));
+    }
+
+    /** Empty while the node is unavailable, which is reported once. */
+    private <T> Optional<T> poll(Supplier<T> source, Output output) {
+        try {
+            T answer = source.get();
+            away = false;
+            return Optional.of(answer);
+        } catch (Failure e) {
+            if (!e.isTemporary()) {
+                throw e;
             }
+            if (!away) {
+                output.note(e.getMessage());
+            }
+            away = true;
+            return Optional.empty();
+        }
+    }
+
+    private void printIfChanged(Answer<List<JsonObject>> answer, boolean byTaps, Output output) {
+        List<Map<String, Object>> posts =
+                answer.value().stream().map(JsonObject::members).toList();
+        if (posts.equals(shown)) {
+            return;
+        }
+        shown = posts;
+        if (output.isJson()) {
+            output.json(answer.bodyWithNode());
+            return;
+        }
+        if (watch.isOn()) {
+            output.clear();
+        }
+        String window = "at " + answer.label() + " in the last " + HotPosts.WINDOW_SECONDS + " s";
+        if (output.isQuiet()) {
+            answer.value().forEach(post -> output.line(Text.printable(post.text("post"))));
+        } else if (posts.isEmpty()) {
+            output.line("no likes in the last minute" + (byTaps ? ", and no taps " + window : ""));
+        } else {
+            output.table(table(answer.value(), byTaps));
+            if (byTaps) {
+                output.note("taps " + window + "; likes in all regions");
+            }
+        }
+    }
+
+    private static Table table(List<JsonObject> posts, boolean byTaps) {
+        Table table =
+                byTaps ? new Table("POST", "TAPS/S", "LIKES/MIN", "CHANGE") : new Table("POST", "LIKES/MIN", "CHANGE");
+        for (JsonObject post : posts) {
+            List<Object> row = new ArrayList<>(List.of(post.text("post")));
+            if (byTaps) {
+                row.add(String.format(Locale.ROOT, "%,.1f", post.decimal("taps_per_second")));
+            }
+            if (post.optionalFlag("hidden")) {
+                row.addAll(List.of("hidden", ""));
+            } else {
+                row.add(post.number("likes_per_minute"));
+                row.add(String.format(Locale.ROOT, "%+,d", post.number("change")));
+            }
+            table.row(row);
         }
         return table;
     }

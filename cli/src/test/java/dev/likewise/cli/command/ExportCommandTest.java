@@ -125,7 +125,8 @@ class ExportCommandTest {
             node.answering(request -> switch (request.path()) {
                 case "/v1/admin/cells" -> cells(node, node.requests().stream().anyMatch(ExportCommandTest::isExport));
                 case "/v1/export" ->
-                    new Reply(200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "c", "Likewise-More", "false"));
+                    new Reply(
+                            200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "c", "Likewise-More", "false"));
                 default -> Reply.json(StatusCommandTest.status());
             });
 

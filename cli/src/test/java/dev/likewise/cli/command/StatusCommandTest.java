@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code status}, {@code peers} and {@code top}. */
+/** {@code status}, {@code peers} and {@code trending --taps}. */
 public class StatusCommandTest {
     private static final String STATUS = """
             {"cluster":"c","region":"us","node":"us-1","replica":"us/us-1/0c","version":"0.1","started_at":"2026-11-30T20:00:00.000Z",
@@ -61,9 +61,14 @@ public class StatusCommandTest {
     private volatile Reply health = Reply.problem(404, "no such path");
     private volatile String members = MEMBERS;
     private volatile Reply metrics = Reply.problem(404, "no such path");
-    private volatile Reply top = Reply.json(
-            "{\"posts\":[{\"post\":\"p1\",\"taps_per_second\":1250.04},{\"post\":\"p\\u001b2\",\"taps_per_second\":3}],"
-                    + "\"window_seconds\":10}");
+    private volatile Reply trending = trending("""
+            {"post":"p1","taps_per_second":1250.04,"likes_per_minute":7000,"change":600},
+            {"post":"p\\u001b2","taps_per_second":3,"likes_per_minute":0,"change":-20}
+            """);
+
+    private static Reply trending(String posts) {
+        return Reply.json("{\"posts\":[" + posts + "],\"complete\":true}");
+    }
 
     @BeforeEach
     void answer() {
@@ -82,7 +87,7 @@ public class StatusCommandTest {
             case "/v1/admin/health" -> health;
             case "/v1/admin/peers" -> Reply.json(PEERS);
             case "/v1/admin/members" -> Reply.json(members);
-            case "/v1/admin/top" -> top;
+            case "/v1/trending" -> trending;
             case "/metrics" -> metrics;
             default -> Reply.problem(404, "no such path");
         };
@@ -263,8 +268,8 @@ public class StatusCommandTest {
     void nobodyThereIsExitCodeThree() {
         us.close();
 
-        for (String command : new String[] {"status", "peers", "members", "top"}) {
-            CommandRun run = run(command);
+        for (String command : new String[] {"status", "peers", "members", "trending --taps"}) {
+            CommandRun run = run(command.split(" "));
             assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.UNREACHABLE);
             assertThat(run.out()).as(command).isEmpty();
             assertThat(run.err()).as(command).startsWith("likewise: could not reach " + us.url());
@@ -295,7 +300,7 @@ public class StatusCommandTest {
 
     @Test
     void oneNodeIsAsked() {
-        for (String command : new String[] {"peers", "members", "top"}) {
+        for (String command : new String[] {"peers", "members", "trending"}) {
             CommandRun run = CommandRun.of(command, "--admin", "http://a:1", "--admin", "http://b:1");
             assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.USAGE);
             assertThat(run.err()).isEqualTo("likewise: " + command + " asks one node: give --admin once\n");
@@ -334,41 +339,46 @@ public class StatusCommandTest {
     }
 
     @Test
-    void topShowsTheHottestPosts() {
-        CommandRun run = run("top", "-n", "2");
+    void trendingByTapsShowsTheHottestPosts() {
+        CommandRun run = run("trending", "--taps", "-n", "2");
 
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).containsExactly("POST   TAPS/S", "p1    1,250.0", "p\uFFFD2       3.0");
-        assertThat(run.err()).isEqualTo("at us/us-1, over 10 s\n");
-        assertThat(us.onlyRequest().query()).isEqualTo("n=2");
-        assertThat(run("top", "-q").lines()).containsExactly("p1", "p\uFFFD2");
-        assertThat(us.requests().get(1).query()).isEqualTo("n=10");
+        assertThat(run.lines())
+                .containsExactly(
+                        "POST   TAPS/S  LIKES/MIN  CHANGE",
+                        "p1    1,250.0      7,000    +600",
+                        "p\uFFFD2       3.0          0     -20");
+        assertThat(run.err()).isEqualTo("taps at us/us-1 in the last 10 s; likes in all regions\n");
+        assertThat(us.onlyRequest().query()).isEqualTo("limit=2");
+        assertThat(run("trending", "--taps", "-q").lines()).containsExactly("p1", "p\uFFFD2");
+        assertThat(us.requests().get(1).query()).isEqualTo("limit=10");
     }
 
     @Test
-    void topAsJsonIsTheNodesAnswerAndWhoseItIs() {
-        JsonObject json = run("top", "--json").json();
+    void trendingAsJsonIsTheNodesAnswerAndWhoseItIs() {
+        JsonObject json = run("trending", "--taps", "--json").json();
 
-        assertThat(json.members().keySet()).containsExactly("posts", "window_seconds", "region", "node");
+        assertThat(json.members().keySet()).containsExactly("posts", "complete", "region", "node");
         assertThat(json.list("posts").get(0).decimal("taps_per_second")).isEqualTo(1250.04);
     }
 
     @Test
-    void topWithoutTapsSaysSo() {
-        top = Reply.json("{\"posts\":[],\"window_seconds\":10}");
+    void trendingWithoutTapsSaysSo() {
+        trending = trending("");
 
-        assertThat(run("top").out()).isEqualTo("no taps at us/us-1 within 10 s\n");
+        assertThat(run("trending", "--taps").out())
+                .isEqualTo("no likes in the last minute, and no taps at us/us-1 in the last 10 s\n");
     }
 
     @Test
-    void topShowsWhatChangesWhileItWatchesAlsoWhenTheNodeIsAwayForAMoment() {
-        us.answeringOnce(top);
-        us.answeringOnce(top);
+    void trendingShowsWhatChangesWhileItWatchesAlsoWhenTheNodeIsAwayForAMoment() {
+        us.answeringOnce(trending);
+        us.answeringOnce(trending);
         us.answeringOnce(Reply.problem(503, "stopping"));
         us.answeringOnce(Reply.problem(503, "stopping"));
-        us.answeringOnce(Reply.json("{\"posts\":[],\"window_seconds\":10}"));
+        us.answeringOnce(trending(""));
 
-        CommandRun run = run("top", "--watch", "--for", "6s", "--json");
+        CommandRun run = run("trending", "--taps", "--watch", "--for", "6s", "--json");
 
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.OK);
         assertThat(run.lines()).hasSize(3);
@@ -378,9 +388,17 @@ public class StatusCommandTest {
     }
 
     @Test
+    void tapRatesAreNotAskedOfThePublicPort() {
+        CommandRun run = run("trending", "--taps", "--url", us.url());
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(us.requests()).isEmpty();
+    }
+
+    @Test
     void anOddNumberIsRefusedBeforeAnybodyIsAsked() {
         for (String n : new String[] {"0", "101"}) {
-            CommandRun run = run("top", "-n", n);
+            CommandRun run = run("trending", "--taps", "-n", n);
             assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
             assertThat(run.err()).isEqualTo("likewise: -n: " + n + " (expected: 1 to 100)\n");
         }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.Node;
+import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.replication.replica.Input.Dated;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +29,7 @@ class AudienceCommandsTest {
     }
 
     @Test
-    void viewsAndLikesShowInCountAndTrending(@TempDir Path dir) {
+    void viewsAndLikesShowInCountAndTrending(@TempDir Path dir) throws InterruptedException {
         NodeConfig config = NodeConfig.of("test", "us", "us-1", dir.resolve("data"))
                 .with("found", "true")
                 .with("http", "127.0.0.1:0")
@@ -48,6 +53,17 @@ class AudienceCommandsTest {
             });
             assertThat(run(node, "trending -q").out()).isEqualTo("p1\n");
             assertThat(run(node, "trending").err()).contains("started less than two minutes ago");
+
+            // Only the admin port shows a post with a hidden count, and a post that has only unlikes.
+            DatedTaps.write(
+                    node.taps(), List.of(new Dated(RegisterKey.hideCount("p1"), 1, HybridTimestamp.ofMicros(1))));
+            String admin = "trending --admin 127.0.0.1:" + node.adminAddress().getPort();
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                run(node, "unlike p3 --user ann");
+                assertThat(run(node, admin).out())
+                        .containsPattern("CHANGE\np3 +(?!0\\.0)[0-9.]+ +0 +\\+0\np1 +[0-9.]+ +1 +\\+1\n");
+            });
+            assertThat(run(node, "trending").out()).isEqualTo("no likes in the last minute\n");
         }
     }
 }

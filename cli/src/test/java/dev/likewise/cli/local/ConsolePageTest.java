@@ -397,7 +397,7 @@ class ConsolePageTest {
         size(width, 844);
         colours(scheme);
         try {
-            for (String tab : List.of("replication", "members")) {
+            for (String tab : List.of("replication", "hot", "members")) {
                 browser.driver().get("about:blank");
                 browser.open(URI.create(nodes.get(0).text("admin") + "/#tab=" + tab));
                 browser.awaitTrue("document.querySelectorAll('.tab:not([hidden]) tbody tr').length > 2");

@@ -145,7 +145,7 @@ class DevCellsTest {
     @Test
     void commandsForNodesSayWhomToAsk() {
         String gateway = banner("us +http.*", 2);
-        for (String command : List.of("cells", "peers", "top", "audit", "backup monday")) {
+        for (String command : List.of("cells", "peers", "trending", "export", "audit", "backup monday")) {
             CommandRun refused = run(command + " --admin " + gateway);
 
             assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(ExitCode.REFUSED);

@@ -109,7 +109,9 @@ public final class Forum implements AutoCloseable {
 
     /** All lines of this node's export. */
     public List<DumpLine> lines() {
-        return ok("export", "--json").lines().stream().map(line -> dumpLine(read(line))).toList();
+        return ok("export", "--json").lines().stream()
+                .map(line -> dumpLine(read(line)))
+                .toList();
     }
 
     private static DumpLine dumpLine(JsonObject json) {

@@ -544,8 +544,9 @@ public final class Engine implements Taps {
             whenPending.run();
         }
         counters.durable(outcome);
-        heat.add(outcome.replies());
-        outcome.commit().ifPresent(commit -> heat.addLikes(ownOf(commit.registers())));
+        heat.add(
+                outcome.replies(),
+                outcome.commit().map(commit -> ownOf(commit.registers())).orElse(List.of()));
     }
 
     /** Trending is a sum over the cells, so each like must count in one of them only. */

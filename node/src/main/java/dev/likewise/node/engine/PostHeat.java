@@ -4,24 +4,18 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.replication.replica.Outcome.Reply;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the posts with the most taps on this node in the last ten seconds, and the posts with the most likes in the
@@ -41,15 +35,18 @@ final class PostHeat implements HotPosts {
     private static final int LIKE_SLICES_A_MINUTE = 12;
     private static final long NO_SLICE = -1;
 
-    private record Slice(long second, Map<String, int[]> counts) {}
-
     private final LongSupplier ticks;
-    private final Deque<Slice> slices = new ArrayDeque<>();
     private final LongSupplier wallMicros;
     private volatile long startedAt;
 
-    /** The likes of the last two minutes, by the number of their slice since 1970. */
-    private final NavigableMap<Long, Map<String, int[]>> likes = new TreeMap<>();
+    /** The taps of the last ten seconds, by the second of {@link #ticks}. */
+    private final Slices taps = new Slices(WINDOW_SECONDS - 1, 0);
+
+    /**
+     * The likes by the number of their slice since 1970: two minutes, the running slice, and the next one for clocks that
+     * are a little ahead.
+     */
+    private final Slices likes = new Slices(2 * LIKE_SLICES_A_MINUTE, 1);
 
     /** The last answer of {@link #trends}, and the second of ticks in which it was made. */
     private record Answered(long second, Trends trends) {}
@@ -63,15 +60,32 @@ final class PostHeat implements HotPosts {
         this.startedAt = ticks.getAsLong();
     }
 
-    /** Counts the taps among these replies, under one lock. */
-    synchronized void add(Collection<Reply> replies) {
-        if (replies.isEmpty()) {
+    /**
+     * Counts one durable step, under one lock.
+     *
+     * @param replies to the taps that this node received
+     * @param writes of any replica; they may make likes or take them back
+     */
+    void add(Collection<Reply> replies, List<RegisterWrite> writes) {
+        if (replies.isEmpty() && writes.isEmpty()) {
             return;
         }
-        Map<String, int[]> counts = slice().counts();
+        synchronized (this) {
+            if (!replies.isEmpty()) {
+                addTaps(replies);
+            }
+            if (!writes.isEmpty()) {
+                addLikes(writes);
+            }
+        }
+    }
+
+    private void addTaps(Collection<Reply> replies) {
+        long second = ticks.getAsLong() / SLICE_MILLIS;
+        Summary summary = taps.open(second, second);
         for (Reply reply : replies) {
             if (isTap(reply)) {
-                add(counts, reply.tap().key().subject().id());
+                summary.add(reply.tap().key().subject().id());
             }
         }
     }
@@ -83,70 +97,18 @@ final class PostHeat implements HotPosts {
                 && reply.tap().key().subject().relation() == Relation.LIKE;
     }
 
-    private static void add(Map<String, int[]> counts, String post) {
-        int[] count = counts.get(post);
-        if (count != null) {
-            count[0]++;
-        } else if (counts.size() < COUNTERS_MAX) {
-            counts.put(post, new int[] {1});
-        } else {
-            counts.values().removeIf(other -> --other[0] == 0);
-        }
-    }
-
-    private Slice slice() {
-        long second = forgetOld();
-        Slice last = slices.peekLast();
-        if (last == null || last.second() != second) {
-            last = new Slice(second, new HashMap<>());
-            slices.addLast(last);
-        }
-        return last;
-    }
-
-    private long forgetOld() {
-        long second = ticks.getAsLong() / SLICE_MILLIS;
-        while (!slices.isEmpty() && slices.getFirst().second() <= second - WINDOW_SECONDS) {
-            slices.removeFirst();
-        }
-        return second;
-    }
-
-    /** The hottest posts first; equal ones in the order of their ids. */
-    @Override
-    public List<HotPost> top(int n) {
-        Map<String, Long> sums = new HashMap<>();
-        synchronized (this) {
-            forgetOld();
-            slices.forEach(slice ->
-                    slice.counts().forEach((post, count) -> sums.merge(post, (long) count[0], Long::sum)));
-        }
-        return sums.entrySet().stream()
-                .map(sum -> new HotPost(sum.getKey(), (double) sum.getValue() / WINDOW_SECONDS))
-                .sorted(Comparator.comparingDouble(HotPost::tapsPerSecond)
-                        .reversed()
-                        .thenComparing(HotPost::post))
-                .limit(n)
-                .toList();
-    }
-
-    /** Counts the likes that these writes make or take back, whichever replica took them. */
-    synchronized void addLikes(List<RegisterWrite> writes) {
-        if (writes.isEmpty()) {
-            return;
-        }
+    private void addLikes(List<RegisterWrite> writes) {
         long now = wallMicros.getAsLong() / LIKE_SLICE_MICROS;
         for (RegisterWrite write : writes) {
             long before = sliceOf(write.before().register(), now);
             long after = sliceOf(write.after().register(), now);
             if (before != after && isLikeOfPost(write.key())) {
                 String post = write.key().subject().id();
-                Map<String, int[]> counted = before == NO_SLICE ? null : likes.get(before);
-                if (counted != null) {
-                    counted.computeIfPresent(post, (same, count) -> --count[0] == 0 ? null : count);
+                if (before != NO_SLICE) {
+                    likes.open(before, now).remove(post);
                 }
                 if (after != NO_SLICE) {
-                    add(likesOf(after, now), post);
+                    likes.open(after, now).add(post);
                 }
             }
         }
@@ -154,7 +116,7 @@ final class PostHeat implements HotPosts {
 
     /** Begins to count likes again, as after a start. */
     synchronized void forgetLikes() {
-        likes.clear();
+        likes.summaries.clear();
         startedAt = ticks.getAsLong();
     }
 
@@ -162,27 +124,12 @@ final class PostHeat implements HotPosts {
         return key.subject().isLikesOfPost() && !key.isBase();
     }
 
-    private static long sliceOf(Register like, long now) {
+    private long sliceOf(Register like, long now) {
         long slice = like.since().micros() / LIKE_SLICE_MICROS;
-        return like.present() && isKept(slice, now) ? slice : NO_SLICE;
+        return like.present() && likes.keeps(slice, now) ? slice : NO_SLICE;
     }
 
-    /** Two minutes, the running slice, and the next one for clocks that are a little ahead. */
-    private static boolean isKept(long slice, long now) {
-        return slice >= now - 2 * LIKE_SLICES_A_MINUTE && slice <= now + 1;
-    }
-
-    private Map<String, int[]> likesOf(long slice, long now) {
-        Map<String, int[]> counts = likes.get(slice);
-        if (counts == null) {
-            likes.keySet().removeIf(old -> !isKept(old, now));
-            counts = new HashMap<>();
-            likes.put(slice, counts);
-        }
-        return counts;
-    }
-
-    /** Leaves out the running slice, so that both minutes are whole. One answer serves for a second. */
+    /** Leaves out the running slice of likes, so that both minutes are whole. One answer serves for a second. */
     @Override
     public Trends trends() {
         long millis = ticks.getAsLong();
@@ -193,28 +140,89 @@ final class PostHeat implements HotPosts {
         long wall = wallMicros.getAsLong();
         long now = wall / LIKE_SLICE_MICROS;
         long first = now - 2 * LIKE_SLICES_A_MINUTE;
-        Map<String, Long> before = minuteFrom(first);
-        List<Trend> posts = new ArrayList<>();
-        minuteFrom(now - LIKE_SLICES_A_MINUTE)
-                .forEach((post, count) -> posts.add(new Trend(post, count, before.getOrDefault(post, 0L))));
-        posts.sort(Comparator.comparingLong(Trend::likes).reversed().thenComparing(Trend::post));
+        Map<String, Long> before = sum(likes, first, LIKE_SLICES_A_MINUTE);
+        Map<String, Long> liked = sum(likes, now - LIKE_SLICES_A_MINUTE, LIKE_SLICES_A_MINUTE);
+        Map<String, Long> tapped = sum(taps, millis / SLICE_MILLIS - WINDOW_SECONDS + 1, WINDOW_SECONDS);
         Trends trends = new Trends(
-                posts.stream().limit(COUNTERS_MAX).toList(),
+                Stream.concat(largest(liked, COUNTERS_MAX), largest(tapped, POSTS_MAX))
+                        .distinct()
+                        .map(post -> new Trend(
+                                post,
+                                liked.getOrDefault(post, 0L),
+                                before.getOrDefault(post, 0L),
+                                (double) tapped.getOrDefault(post, 0L) / WINDOW_SECONDS))
+                        .toList(),
                 Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(now * LIKE_SLICE_MICROS)),
                 TimeUnit.MILLISECONDS.toMicros(millis - startedAt) >= wall - first * LIKE_SLICE_MICROS);
         answered = Optional.of(new Answered(millis / SLICE_MILLIS, trends));
         return trends;
     }
 
+    private static Stream<String> largest(Map<String, Long> sums, int limit) {
+        return sums.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+                .limit(limit)
+                .map(Map.Entry::getKey);
+    }
+
     /** Holds the lock for one slice at a time, because the answers of taps wait for it. */
-    private Map<String, Long> minuteFrom(long first) {
+    private Map<String, Long> sum(Slices slices, long first, int length) {
         Map<String, Long> sums = new HashMap<>();
-        for (long slice = first; slice < first + LIKE_SLICES_A_MINUTE; slice++) {
+        for (long slice = first; slice < first + length; slice++) {
             synchronized (this) {
-                likes.getOrDefault(slice, Map.of())
-                        .forEach((post, count) -> sums.merge(post, (long) count[0], Long::sum));
+                Summary summary = slices.summaries.get(slice);
+                if (summary != null) {
+                    summary.counts.forEach((post, count) -> sums.merge(post, (long) count[0], Long::sum));
+                }
             }
         }
         return sums;
+    }
+
+    /** The summaries of a window of time, which extends some slices behind and ahead of the running one. */
+    private static final class Slices {
+        private final Map<Long, Summary> summaries = new HashMap<>();
+        private final int behind;
+        private final int ahead;
+
+        Slices(int behind, int ahead) {
+            this.behind = behind;
+            this.ahead = ahead;
+        }
+
+        boolean keeps(long slice, long now) {
+            return slice >= now - behind && slice <= now + ahead;
+        }
+
+        /** The summary of a slice. A new one evicts those that have left the window. */
+        Summary open(long slice, long now) {
+            Summary summary = summaries.get(slice);
+            if (summary == null) {
+                summaries.keySet().removeIf(old -> !keeps(old, now));
+                summary = new Summary();
+                summaries.put(slice, summary);
+            }
+            return summary;
+        }
+    }
+
+    /** The Misra-Gries summary of one slice. */
+    private static final class Summary {
+        private final Map<String, int[]> counts = new HashMap<>();
+
+        void add(String post) {
+            int[] count = counts.get(post);
+            if (count != null) {
+                count[0]++;
+            } else if (counts.size() < COUNTERS_MAX) {
+                counts.put(post, new int[] {1});
+            } else {
+                counts.values().removeIf(other -> --other[0] == 0);
+            }
+        }
+
+        void remove(String post) {
+            counts.computeIfPresent(post, (same, count) -> --count[0] == 0 ? null : count);
+        }
     }
 }

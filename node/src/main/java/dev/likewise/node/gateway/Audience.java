@@ -121,19 +121,10 @@ final class Audience implements Route {
                 answers.stream().map(json -> json.as(Trends.class)).toList();
         Map<String, Trend> sums = new HashMap<>();
         for (Trends ofCell : ofCells) {
-            for (Trend trend : ofCell.posts()) {
-                sums.merge(
-                        trend.post(),
-                        trend,
-                        (a, b) -> new Trend(a.post(), a.likes() + b.likes(), a.likesBefore() + b.likesBefore()));
-            }
+            ofCell.posts().forEach(trend -> sums.merge(trend.post(), trend, Trend::plus));
         }
         return new Trends(
-                sums.values().stream()
-                        .sorted(Comparator.comparingLong(Trend::likes)
-                                .reversed()
-                                .thenComparing(Trend::post))
-                        .toList(),
+                List.copyOf(sums.values()),
                 ofCells.stream()
                         .map(Trends::until)
                         .min(Comparator.naturalOrder())

@@ -283,8 +283,8 @@ final class OwnChecks {
         if (shards.stream().mapToDouble(readings::rate).sum() > SHARD_TAPS_PER_SECOND_MIN) {
             Reading busiest = shards.get(shards.size() - 1);
             if (readings.rate(busiest) > SHARD_TIMES_MAX * readings.rate(shards.get(shards.size() / 2))) {
-                Step top = machine.likewise("see the hottest posts:", "top");
-                add(Alert.SHARD_IMBALANCE, "", List.of(top), busiest.label("shard"), node);
+                Step hottest = machine.likewise("see the hottest posts:", "trending --taps");
+                add(Alert.SHARD_IMBALANCE, "", List.of(hottest), busiest.label("shard"), node);
             }
         }
     }

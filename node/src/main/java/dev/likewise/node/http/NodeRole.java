@@ -4,6 +4,7 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.admin.Gateways;
 import dev.likewise.node.http.audience.AudienceApi;
+import dev.likewise.node.http.audience.TrendingRoute;
 import dev.likewise.node.http.comments.CommentsApi;
 import dev.likewise.node.http.events.ClusterRoutes;
 import dev.likewise.node.http.events.EventHub;
@@ -59,6 +60,7 @@ final class NodeRole implements Role {
         List<RouteSpec> routes = new ArrayList<>(AdminApi.routes(backend, services.pool()));
         routes.addAll(comments.adminRoutes());
         routes.add(feeds.exportSpec());
+        routes.add(TrendingRoute.forOperators(services, backend.observed().hotPosts()));
         routes.add(gateways.spec());
         routes.add(StaticResource.OPEN_API);
         routes.addAll(Console.OPERATOR.routes());

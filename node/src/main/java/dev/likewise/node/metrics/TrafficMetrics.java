@@ -1,7 +1,7 @@
 package dev.likewise.node.metrics;
 
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.HotPost;
+import dev.likewise.node.api.HotPosts.Trend;
 import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
@@ -161,8 +161,8 @@ final class TrafficMetrics {
     private static void hotPosts(MetricWriter out, HotPosts hot) {
         MetricWriter.Gauge rates = out.gauge(
                 "likewise_hot_post_taps_per_second",
-                "Tap rate of this node's hottest posts over ten seconds, by rank. /v1/admin/top names the posts.");
-        List<HotPost> posts = hot.top(RANKS);
+                "Tap rate of this node's hottest posts over ten seconds, by rank. /v1/trending on the admin port names the posts.");
+        List<Trend> posts = hot.trends().byTaps(RANKS);
         for (int rank = 0; rank < RANKS; rank++) {
             double rate = rank < posts.size() ? posts.get(rank).tapsPerSecond() : 0;
             rates.is(rate, "rank", Integer.toString(rank + 1));

@@ -10,7 +10,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.api.HotPosts.Trend;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Outcome.Reply;
@@ -39,34 +38,38 @@ class PostHeatTest {
         return Collections.nCopies(n, tap(post, TapResult.Kind.UNCHANGED));
     }
 
+    private static Trend tapped(String post, double perSecond) {
+        return new Trend(post, 0, 0, perSecond);
+    }
+
     @Test
     void theHottestComesFirstAndEqualOnesByName() {
-        heat.add(taps("b", 20));
-        heat.add(taps("a", 20));
-        heat.add(taps("c", 50));
+        heat.add(taps("b", 20), List.of());
+        heat.add(taps("a", 20), List.of());
+        heat.add(taps("c", 50), List.of());
 
-        assertThat(heat.top(3)).containsExactly(new HotPost("c", 5), new HotPost("a", 2), new HotPost("b", 2));
-        assertThat(heat.top(1)).containsExactly(new HotPost("c", 5));
+        assertThat(heat.trends().byTaps(3)).containsExactly(tapped("c", 5), tapped("a", 2), tapped("b", 2));
+        assertThat(heat.trends().byTaps(1)).containsExactly(tapped("c", 5));
     }
 
     @Test
     void tapsCountForTenSeconds() {
-        heat.add(taps("a", 10));
+        heat.add(taps("a", 10), List.of());
         ticks.addAndGet(9_000);
-        heat.add(taps("a", 5));
-        assertThat(heat.top(1)).containsExactly(new HotPost("a", 1.5));
+        heat.add(taps("a", 5), List.of());
+        assertThat(heat.trends().byTaps(1)).containsExactly(tapped("a", 1.5));
 
         ticks.addAndGet(1_000);
-        assertThat(heat.top(1)).containsExactly(new HotPost("a", 0.5));
+        assertThat(heat.trends().byTaps(1)).containsExactly(tapped("a", 0.5));
         ticks.addAndGet(9_000);
-        assertThat(heat.top(1)).isEmpty();
+        assertThat(heat.trends().byTaps(1)).isEmpty();
     }
 
     @Test
     void whatWasNotTakenIsNoTap() {
-        heat.add(List.of(tap("a", TapResult.Kind.CLOCK_REFUSED)));
+        heat.add(List.of(tap("a", TapResult.Kind.CLOCK_REFUSED)), List.of());
 
-        assertThat(heat.top(1)).isEmpty();
+        assertThat(heat.trends().byTaps(1)).isEmpty();
     }
 
     @Test
@@ -79,25 +82,25 @@ class PostHeatTest {
                 all.addAll(taps("hot", 1));
             }
         }
-        heat.add(all);
+        heat.add(all, List.of());
         double missing = (double) all.size() / (PostHeat.COUNTERS_MAX + 1) / PostHeat.WINDOW_SECONDS;
 
-        assertThat(heat.top(1)).hasSize(1).allSatisfy(first -> {
+        assertThat(heat.trends().byTaps(1)).hasSize(1).allSatisfy(first -> {
             assertThat(first.post()).isEqualTo("hot");
             assertThat(first.tapsPerSecond()).isBetween(200 - missing, 200.0);
         });
-        assertThat(heat.top(100_000)).hasSizeLessThanOrEqualTo(PostHeat.COUNTERS_MAX);
+        assertThat(heat.trends().posts()).hasSizeLessThanOrEqualTo(PostHeat.POSTS_MAX);
     }
 
     @Test
     void aPostThatGetsHotLateFindsItsPlace() {
         for (int post = 0; post < PostHeat.COUNTERS_MAX; post++) {
-            heat.add(taps("cold" + post, 1));
+            heat.add(taps("cold" + post, 1), List.of());
         }
-        heat.add(taps("late", 500));
+        heat.add(taps("late", 500), List.of());
 
-        assertThat(heat.top(1)).extracting(HotPost::post).containsExactly("late");
-        assertThat(heat.top(1).get(0).tapsPerSecond()).isBetween(49.0, 50.0);
+        assertThat(heat.trends().byTaps(1)).extracting(Trend::post).containsExactly("late");
+        assertThat(heat.trends().byTaps(1).get(0).tapsPerSecond()).isBetween(49.0, 50.0);
     }
 
     /** A like that was made so many seconds after the start. */
@@ -107,7 +110,7 @@ class PostHeatTest {
     }
 
     private void write(RegisterKey key, Register before, Register after) {
-        heat.addLikes(List.of(new RegisterWrite(key, StoredRegister.of(before, 1), StoredRegister.of(after, 1))));
+        heat.add(List.of(), List.of(new RegisterWrite(key, StoredRegister.of(before, 1), StoredRegister.of(after, 1))));
     }
 
     private void likes(String post, int second, int n) {
@@ -130,9 +133,10 @@ class PostHeatTest {
         likes("running", 301, 7);
         likes("future", 315, 9);
 
-        assertThat(heat.trends().posts()).containsExactly(new Trend("rising", 40, 5), new Trend("falling", 2, 50));
+        assertThat(heat.trends().byLikes())
+                .containsExactly(new Trend("rising", 40, 5, 0), new Trend("falling", 2, 50, 0));
         ticks.set(362_000);
-        assertThat(heat.trends().posts()).containsExactly(new Trend("running", 7, 0));
+        assertThat(heat.trends().byLikes()).containsExactly(new Trend("running", 7, 0, 0));
     }
 
     @Test
@@ -147,7 +151,21 @@ class PostHeatTest {
         write(RegisterKey.hideCount("flag"), Register.NEVER, likedAt(90));
         write(new RegisterKey(Subject.likesOfComment("c"), "u0"), Register.NEVER, likedAt(90));
 
-        assertThat(heat.trends().posts()).containsExactly(new Trend("p", 2, 1));
+        assertThat(heat.trends().byLikes()).containsExactly(new Trend("p", 2, 1, 0));
+    }
+
+    @Test
+    void aPostHasOneEntryWithItsLikesAndItsTaps() {
+        ticks.set(100_000);
+        likes("remote", 90, 9);
+        likes("both", 90, 3);
+        heat.add(taps("both", 10), List.of());
+        heat.add(taps("repeated", 20), List.of());
+        Trend remote = new Trend("remote", 9, 0, 0);
+        Trend both = new Trend("both", 3, 0, 1);
+
+        assertThat(heat.trends().byLikes()).containsExactly(remote, both);
+        assertThat(heat.trends().byTaps(9)).containsExactly(tapped("repeated", 2), both, remote);
     }
 
     @Test
@@ -166,7 +184,7 @@ class PostHeatTest {
             likes("hot", 90, post % 100 == 0 ? 1 : 0);
         }
 
-        assertThat(heat.trends().posts().get(0).post()).isEqualTo("hot");
-        assertThat(heat.trends().posts().get(0).likes()).isBetween(450L, 500L);
+        assertThat(heat.trends().byLikes().get(0).post()).isEqualTo("hot");
+        assertThat(heat.trends().byLikes().get(0).likes()).isBetween(450L, 500L);
     }
 }

@@ -42,6 +42,9 @@ final class AdminCases {
     }
 
     private static List<ApiCase> looks() {
+        ApiCase trending = ApiCase.of("tap rates", "GET", "/v1/trending", "/v1/trending")
+                .onAdminPort()
+                .on(TestNodes::withTokens);
         return List.of(
                 look("/healthz"),
                 ApiCase.of("a look", "GET", "/readyz", "/readyz?for=reads"),
@@ -59,11 +62,14 @@ final class AdminCases {
                 look("/metrics")
                         .named("a look by Prometheus")
                         .with("Accept", "application/openmetrics-text; version=1.0.0"),
-                ApiCase.of("a look", "GET", "/v1/admin/top", "/v1/admin/top?n=2"),
-                ApiCase.of("a look at no posts", "GET", "/v1/admin/top", "/v1/admin/top?n=0")
-                        .refusedFor("n"),
-                ApiCase.of("a look at too many posts", "GET", "/v1/admin/top", "/v1/admin/top?n=101")
-                        .refusedFor("n"),
+                trending,
+                trending.named("tap rates at a node that joins").after(running -> running.node.joining = true),
+                trending.named("too many tap rates")
+                        .to("/v1/trending?limit=101")
+                        .refusedFor("limit"),
+                trending.named("tap rates without the admin token")
+                        .on(TestNodes::withAdminToken)
+                        .refused(401, "unauthorized"),
                 look("/v1/admin/peers"),
                 look("/v1/admin/health"),
                 look("/v1/admin/members"),
@@ -180,7 +186,9 @@ final class AdminCases {
         ApiCase in = ApiCase.of("an import", "POST", IMPORT, IMPORT + "?dry_run=false&dumped_us=1600000000000000")
                 .sending("application/x-ndjson", lines);
         ApiCase out = ApiCase.of("an export by an operator", "GET", EXPORT, EXPORT + "?of=everything")
-.onAdminPort().on(TestNodes::withTokens).after(imported);
+                .onAdminPort()
+                .on(TestNodes::withTokens)
+                .after(imported);
         return List.of(
                 in,
                 in.named("an import with an unclear dry run")
@@ -199,8 +207,12 @@ final class AdminCases {
                         .after(running -> running.node.failing = true)
                         .refused(503, "outcome-unknown"),
                 out,
-                out.named("an export without the admin token").on(TestNodes::withAdminToken).refused(401, "unauthorized"),
-                out.named("an export for a foreign page").with("Origin", "https://evil.example").refused(403, "foreign-request"),
+                out.named("an export without the admin token")
+                        .on(TestNodes::withAdminToken)
+                        .refused(401, "unauthorized"),
+                out.named("an export for a foreign page")
+                        .with("Origin", "https://evil.example")
+                        .refused(403, "foreign-request"),
                 out.named("an export at a node that joins")
                         .after(running -> running.node.joining = true)
                         .refused(503, "not-readable"),

@@ -1,7 +1,6 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.HotPost;
 import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
@@ -15,8 +14,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** What a node would make of its counts: some lines, and what it was told of answers. */
 final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
-    static final List<HotPost> HOT = List.of(new HotPost("p1", 12.5), new HotPost("p2", 3));
-
     /** Route, method and status of each answer. */
     final Queue<String> answers = new ConcurrentLinkedQueue<>();
 
@@ -36,14 +33,9 @@ final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
     }
 
     @Override
-    public List<HotPost> top(int n) {
-        return HOT.subList(0, Math.min(n, HOT.size()));
-    }
-
-    @Override
     public Trends trends() {
         return new Trends(
-                List.of(new Trend("p1", 700, 100), new Trend("p2", 30, 50)),
+                List.of(new Trend("p1", 700, 100, 0), new Trend("p2", 30, 50, 3), new Trend("p3", 0, 0, 12.5)),
                 Instant.parse("2026-01-31T09:30:00Z"),
                 true);
     }

@@ -517,7 +517,8 @@ class ColdStorageTest {
 
     private Set<DumpLine> archived(Optional<Instant> until) throws IOException {
         Set<DumpLine> lines = new HashSet<>();
-        try (MergedRegisters registers = MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
+        try (MergedRegisters registers =
+                MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
             new Rebuild(registers).read(place, access(), until, note -> {}, progress -> {});
             registers.writeTo(lines::add);
         }

@@ -3,6 +3,7 @@ package dev.likewise.node.http.admin;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.Observed.Scraper;
+import dev.likewise.node.http.audience.TrendingRoute;
 import dev.likewise.node.http.events.FeedQuery;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
@@ -40,13 +41,12 @@ public final class AdminApi {
 
         ChangeRoutes changes =
                 new ChangeRoutes(backend.view(), backend.retirements(), backend.backups(), backend.audits());
-        ImportRoute imports = new ImportRoute(
-                backend.taps(), backend.cell(), backend.reads(), backend.view(), backend.clock(), pool);
+        ImportRoute imports =
+                new ImportRoute(backend.taps(), backend.cell(), backend.reads(), backend.view(), backend.clock(), pool);
         ErasureRoutes erasures = new ErasureRoutes(backend.erasures());
         CellRoutes cells = new CellRoutes(backend.cell(), pool);
         DivisionRoutes division = new DivisionRoutes(backend.divisions());
         List<RouteSpec> routes = new ArrayList<>(List.of(
-                RouteSpec.get("/v1/admin/top", node::top),
                 RouteSpec.get("/v1/admin/health", node::health),
                 RouteSpec.get("/v1/admin/status", node::status),
                 RouteSpec.get("/v1/admin/peers", node::peers),
@@ -82,6 +82,7 @@ public final class AdminApi {
                 "/v1/admin/status",
                 (request, responder) -> responder.respond(json(HttpResponseStatus.OK, status.get()))));
         routes.add(RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, askANode));
+        routes.add(RouteSpec.get(TrendingRoute.PATH, askANode));
         routes.add(RouteSpec.get("/v1/admin/{what}", askANode));
         routes.add(RouteSpec.changeWithBody(HttpMethod.POST, "/v1/admin/{what}", askANode));
         routes.add(RouteSpec.changeWithBody(HttpMethod.PUT, "/v1/admin/{what}/{which}", askANode));

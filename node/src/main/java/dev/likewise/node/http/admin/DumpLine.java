@@ -165,7 +165,8 @@ public record DumpLine(
         return Optional.of(
                 key.isBase()
                         ? new DumpLine(post, "", change.version().time().micros(), change.weight(), "")
-                        : new DumpLine(post, key.member(), change.since().micros(), NO_BASE, "", change.kind(), "", ""));
+                        : new DumpLine(
+                                post, key.member(), change.since().micros(), NO_BASE, "", change.kind(), "", ""));
     }
 
     /** Whether {@link #of} needs the places of comments for the registers of a subject, or finds such a place in them. */

@@ -1,7 +1,6 @@
 package dev.likewise.node.http.admin;
 
 import dev.likewise.node.api.Audits;
-import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView;
@@ -22,10 +21,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** The state of this node: readiness, health, status, peers, members, digests and hot posts. */
+/** The state of this node: readiness, health, status, peers, members and digests. */
 final class StatusRoutes {
-    private static final int TOP_DEFAULT = 10;
-
     private final HttpBackend backend;
     private final NodeView view;
     private final ReadPool pool;
@@ -163,25 +160,6 @@ final class StatusRoutes {
                         responder,
                         HttpResponseStatus.OK,
                         new NodeView.Digests(view.self().toString(), view.digests())));
-    }
-
-    void top(Request request, Responder responder) {
-        int n = posts(request.query().text("n"));
-        respond(
-                responder,
-                HttpResponseStatus.OK,
-                new HotPosts.Top(backend.observed().hotPosts().top(n), HotPosts.WINDOW_SECONDS));
-    }
-
-    private static int posts(String text) {
-        if (text == null) {
-            return TOP_DEFAULT;
-        }
-        int n = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
-        if (n < 1 || n > HotPosts.POSTS_MAX) {
-            throw ProblemException.field("n", "n: out of range (expected: 1 to " + HotPosts.POSTS_MAX + ")");
-        }
-        return n;
     }
 
     private record Readiness(boolean ready, List<String> reasons) {}

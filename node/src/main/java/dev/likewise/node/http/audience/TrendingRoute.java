@@ -19,40 +19,58 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** {@code GET /v1/trending}. A post with a hidden count is left out, because its place would tell the count. */
+/**
+ * {@code GET /v1/trending}. The public port ranks posts by their likes, and leaves out those with hidden counts, because
+ * the rank would reveal the count. The admin port ranks all posts by their taps on this node, and adds that rate.
+ */
 public final class TrendingRoute implements Route {
+    public static final String PATH = "/v1/trending";
+
     private static final String SCOPE = "trending:read";
     private static final int POSTS_DEFAULT = 10;
     private static final int USUAL_BYTES = 1_024;
 
+    /** Who can read the route. */
+    private enum Readers {
+        EVERYONE,
+        WITH_SCOPE,
+        OPERATORS
+    }
+
     private final Services services;
-    private final boolean isPublic;
+    private final Readers readers;
     private final Supplier<Trends> source;
 
-    private TrendingRoute(Services services, boolean isPublic, Supplier<Trends> source) {
+    private TrendingRoute(Services services, Readers readers, Supplier<Trends> source) {
         this.services = services;
-        this.isPublic = isPublic;
+        this.readers = readers;
         this.source = source;
     }
 
     /**
-     * The line of the routing table.
+     * The line of the public port's routing table.
      *
      * @param source may block
      */
     public static RouteSpec spec(Services services, AudienceSettings settings, Supplier<Trends> source) {
-        return RouteSpec.get("/v1/trending", new TrendingRoute(services, settings.isTrendingPublic(), source));
+        Readers readers = settings.isTrendingPublic() ? Readers.EVERYONE : Readers.WITH_SCOPE;
+        return RouteSpec.get(PATH, new TrendingRoute(services, readers, source));
+    }
+
+    /** The line of the admin port's routing table. It does not read the store, so it also works while a node joins. */
+    public static RouteSpec forOperators(Services services, HotPosts hot) {
+        return RouteSpec.get(PATH, new TrendingRoute(services, Readers.OPERATORS, hot::trends));
     }
 
     @Override
     public void handle(Request request, Responder responder) {
-        if (!isPublic) {
+        if (readers == Readers.WITH_SCOPE) {
             services.credentials().requireScope(request, SCOPE);
         }
         int limit = Cursor.limit(request, POSTS_DEFAULT, HotPosts.POSTS_MAX);
         services.respondFromDisk(responder, () -> {
             Trends trends = source.get();
-            List<Trend> shown = shown(trends.posts(), limit);
+            List<Trend> shown = readers == Readers.OPERATORS ? trends.byTaps(limit) : shown(trends.byLikes(), limit);
             boolean hidesCounts =
                     services.reader().hidesAllCounts(request.caller().user());
             JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"posts\":[");
@@ -78,15 +96,17 @@ public final class TrendingRoute implements Route {
         return shown.subList(0, Math.min(limit, shown.size()));
     }
 
-    private static void append(JsonBytes json, Trend trend, boolean hidesCounts) {
+    private void append(JsonBytes json, Trend trend, boolean hidesCounts) {
         json.plain("{\"post\":").string(trend.post());
+        if (readers == Readers.OPERATORS) {
+            json.plain(",\"taps_per_second\":" + trend.tapsPerSecond());
+        }
         if (hidesCounts) {
-            json.plain(",\"hidden\":true}");
+            json.plain(",\"hidden\":true");
         } else {
             json.plain(",\"likes_per_minute\":").number(trend.likes());
-            json.plain(",\"change\":")
-                    .plain(Long.toString(trend.likes() - trend.likesBefore()))
-                    .raw('}');
+            json.plain(",\"change\":" + (trend.likes() - trend.likesBefore()));
         }
+        json.raw('}');
     }
 }

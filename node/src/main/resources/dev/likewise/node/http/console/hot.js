@@ -14,17 +14,17 @@ const TAPS = "likewise_taps_total";
 const perSecond = (rate) => (rate === undefined ? "\u2026" : number(Math.round(rate * 10) / 10));
 
 export function makeHot() {
-  const posts = table("Posts tapped most on this node", ["Post", "Taps a second"]);
+  const posts = table("Posts tapped most on this node", ["Post", "Taps a second", "Likes a minute, all regions"]);
   const taps = table("Outcomes of taps in the last minute", ["Per second", "Likes", "Unlikes"]);
   const besides = table("Changes of counts in the last minute", ["~", "Per second"]);
   return {
     element: h("div", { className: "scroll" }, posts.element, taps.element, besides.element),
-    show(top, metrics) {
+    show(trending, metrics) {
       fill(
         posts.body,
-        top.posts.length
-          ? top.posts.map(({ post, taps_per_second: rate }) => [{ text: post, className: "words" }, perSecond(rate)])
-          : [[{ text: `no taps in the last ${top.window_seconds} s`, className: "words" }, ""]],
+        trending.posts.length
+          ? trending.posts.map(({ post, taps_per_second: rate, likes_per_minute: likes }) => [{ text: post, className: "words" }, perSecond(rate), number(likes)])
+          : [[{ text: "no recent taps", className: "words" }, "", ""]],
       );
       fill(
         taps.body,

@@ -11,7 +11,7 @@ import { allowed } from "./token.js";
 
 const LOOK_MS = 1000;
 const METRICS_MS = 5000;
-const TOP = 20;
+const HOT_POSTS = 20;
 
 const node = reach("");
 const metrics = new Metrics();
@@ -54,7 +54,7 @@ export async function begin() {
     await Promise.all([ask(), measure()]);
     facts.show();
     replication.show(known.status, known.peers, metrics);
-    hot.show(known.top, metrics);
+    hot.show(known.trending, metrics);
     members.show(known.members, known.status.replica, known.peers);
   });
 }
@@ -82,13 +82,13 @@ async function askHealth() {
 }
 
 async function ask() {
-  const [status, { peers }, { members }, top] = await Promise.all([
+  const [status, { peers }, { members }, trending] = await Promise.all([
     node.get("/v1/admin/status"),
     node.get("/v1/admin/peers"),
     node.get("/v1/admin/members"),
-    node.get("/v1/admin/top?n=" + TOP),
+    node.get("/v1/trending?limit=" + HOT_POSTS),
   ]);
-  Object.assign(known, { status, peers, members, top });
+  Object.assign(known, { status, peers, members, trending });
 }
 
 let measured = 0;

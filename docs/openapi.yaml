@@ -511,6 +511,15 @@ paths:
             be older than your data.
           schema:
             type: string
+        - name: unsynced
+          in: query
+          description: |
+            Allows a node to respond without waiting for its disk, so that a node with a full disk can still be exported.
+            A power failure may then undo writes that the export has, so do not follow `/v1/changes` from its cursor.
+            A gateway always waits.
+          schema:
+            type: string
+            enum: ["true", "false"]
         - name: limit
           in: query
           description: about the most lines in a page

@@ -269,11 +269,12 @@ public final class AdminClient implements AutoCloseable {
      * One page of {@code GET /v1/export}, as the node wrote it.
      *
      * @param of {@code likes}, {@code counts} or {@code everything}
+     * @param unsynced whether the page may have writes that are not durable; a node with a failed disk requires it
      * @param cell the node's cell; empty if its cluster is no cell
      * @param after the cursor of the previous page; empty for the first page
      */
-    public EventsPage export(String of, String cell, Optional<String> after) {
-        HttpCall call = get("v1", "export").withQuery("of", of);
+    public EventsPage export(String of, boolean unsynced, String cell, Optional<String> after) {
+        HttpCall call = get("v1", "export").withQuery("of", of).withQuery("unsynced", Boolean.toString(unsynced));
         if (!cell.isEmpty()) {
             call.withQuery("cell", cell);
         }

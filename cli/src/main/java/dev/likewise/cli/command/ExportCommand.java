@@ -156,7 +156,8 @@ public final class ExportCommand extends ClientCommand {
                         + String.join(", ", status.value().behind()) + ", and so will the export");
             }
             names.add(name);
-            parts.add((what, after) -> part.node().export(what, part.cell(), after));
+            // No changes follow a dump, so it need not wait for the disk, which may be full.
+            parts.add((what, after) -> part.node().export(what, of == null, part.cell(), after));
         }
         return new Source(String.join(", ", names), parts, cells::requireSameRanges);
     }

@@ -11,12 +11,14 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
+import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.gateway.Gateway;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +118,20 @@ class ExportCommandTest {
                     .containsExactlyInAnyOrderElementsOf(lines);
             assertThat(run("export --url " + url(b.httpAddress())).err()).contains("421", "gateway");
             assertThat(run("export --of likes " + admin).err()).contains("only a gateway");
+        }
+    }
+
+    @Test
+    void aNodeWithAFailedDiskIsExportedForAnImportButNotForAConsumer() throws IOException {
+        try (TestCluster cluster = new TestCluster(dir.resolve("data"))) {
+            Node node = cluster.found("us");
+            String admin = "--admin " + url(node.adminAddress());
+            importDump(admin);
+            node.faults().orElseThrow().putDiskFault(new DiskFault(0, true));
+            assertThat(TestCluster.tap(node, "q", "ann", true)).failsWithin(Duration.ofSeconds(30));
+
+            assertThat(succeeds("export --timeout 20s " + admin).lines()).containsAll(dump());
+            assertThat(run("export --of likes --timeout 1s " + admin).err()).contains("503");
         }
     }
 

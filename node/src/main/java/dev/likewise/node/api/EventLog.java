@@ -35,4 +35,7 @@ public interface EventLog {
      * power failure cannot take it back.
      */
     <T> T readCluster(Function<ClusterReader, T> reading);
+
+    /** As {@link #readCluster}, but returns at once. It therefore also works while the disk accepts no writes. */
+    <T> T readClusterUnsynced(Function<ClusterReader, T> reading);
 }

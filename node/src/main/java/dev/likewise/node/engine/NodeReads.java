@@ -227,6 +227,11 @@ final class NodeReads implements Reads, EventLog, Receipts {
     }
 
     @Override
+    public <T> T readClusterUnsynced(Function<ClusterReader, T> reading) {
+        return recovery.current().read(store -> reading.apply(clusterReader(store)));
+    }
+
+    @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
         Generation now = recovery.current();
         T result = now.read(store -> reading.apply(clusterReader(store)));

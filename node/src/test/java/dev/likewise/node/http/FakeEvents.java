@@ -133,6 +133,11 @@ final class FakeEvents implements EventLog {
     }
 
     @Override
+    public <T> T readClusterUnsynced(Function<ClusterReader, T> reading) {
+        return readCluster(reading);
+    }
+
+    @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
         beforeReads.run();
         List<ShardView> views = new ArrayList<>();

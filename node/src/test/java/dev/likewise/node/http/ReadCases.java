@@ -176,7 +176,7 @@ final class ReadCases {
                 "an export",
                 "GET",
                 "/v1/export",
-                "/v1/export?of=likes&limit=3&cell=main&not_before="
+                "/v1/export?of=likes&limit=3&cell=main&unsynced=false&not_before="
                         + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
                         + exportCursor(0, 0, ""));
         return List.of(

@@ -91,8 +91,12 @@ public final class ClusterRoutes {
     }
 
     private <T> T read(Function<ClusterReader, T> reading) {
+        return read(reading, false);
+    }
+
+    private <T> T read(Function<ClusterReader, T> reading, boolean unsynced) {
         try {
-            return log.readCluster(reading);
+            return unsynced ? log.readClusterUnsynced(reading) : log.readCluster(reading);
         } catch (GoneException e) {
             throw FeedQuery.gone(e.getMessage());
         }
@@ -169,7 +173,7 @@ public final class ClusterRoutes {
             requireCell(request);
             return lines;
         };
-        services.pool().runBulk(responder, () -> responder.respond(read(page)));
+        services.pool().runBulk(responder, () -> responder.respond(read(page, query.unsynced())));
     }
 
     private Optional<ExportPlace> place(Of of, String cursor) {

@@ -21,14 +21,16 @@ import java.util.stream.Stream;
  * @param limit about the most lines
  * @param after the cursor, not checked yet
  * @param notBefore a cursor of the changes that an export must have, not checked yet
+ * @param unsynced whether an export may have writes that are not durable yet
  */
-public record FeedQuery(Of of, int limit, Optional<String> after, Optional<String> notBefore) {
+public record FeedQuery(Of of, int limit, Optional<String> after, Optional<String> notBefore, boolean unsynced) {
     public static final String CHANGES = "/v1/changes";
     public static final String EXPORT = "/v1/export";
 
     public static final String AFTER = "after";
     public static final String NOT_BEFORE = "not_before";
     public static final String CELL = "cell";
+    public static final String UNSYNCED = "unsynced";
 
     /** In place of a cursor: before the very first change, and after the newest one. */
     public static final String START = "0";
@@ -77,8 +79,8 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
         // A misspelt parameter would begin at the start, or give other lines.
         if (request.template().equals(EXPORT)) {
             query.requireOnly(
-                    Set.of("of", AFTER, NOT_BEFORE, "limit", CELL, "user"),
-                    "expected: of, after, not_before, limit, cell");
+                    Set.of("of", AFTER, NOT_BEFORE, UNSYNCED, "limit", CELL, "user"),
+                    "expected: of, after, not_before, unsynced, limit, cell");
         } else {
             query.requireOnly(Set.of("of", AFTER, "limit", CELL, "user"), "expected: of, after, limit, cell");
         }
@@ -87,11 +89,16 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
                 .filter(each -> word == null || word.equals(each.word()))
                 .findFirst()
                 .orElseThrow(() -> ProblemException.field("of", "of: unknown (expected: likes, counts or everything)"));
+        String unsynced = query.text(UNSYNCED);
+        if (unsynced != null && !unsynced.equals("true") && !unsynced.equals("false")) {
+            throw ProblemException.field(UNSYNCED, UNSYNCED + ": not a flag (expected: true or false)");
+        }
         return new FeedQuery(
                 of,
                 Cursor.limit(request, LIMIT_MAX, LIMIT_MAX),
                 Optional.ofNullable(query.text(AFTER)),
-                Optional.ofNullable(query.text(NOT_BEFORE)));
+                Optional.ofNullable(query.text(NOT_BEFORE)),
+                "true".equals(unsynced));
     }
 
     /** The answer with a page of lines. */

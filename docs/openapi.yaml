@@ -20,7 +20,7 @@ servers:
   - url: http://127.0.0.1:8080
     description: the public port
   - url: http://127.0.0.1:7080
-    description: the admin port, for all operations with the tag `admin`
+    description: the admin port, for all operations with the tag `admin` or `both-ports`
 security:
   - {}
   - token: []
@@ -33,6 +33,8 @@ tags:
     description: the node itself, its events and its documents
   - name: admin
     description: the admin port; it needs a token unless it listens on loopback
+  - name: both-ports
+    description: operations of the public port that a node's admin port serves too
 paths:
   /v1/posts/{post}/likes:
     parameters:
@@ -468,12 +470,16 @@ paths:
           $ref: "#/components/responses/Problem"
   /v1/export:
     get:
-      operationId: exportForConsumer
-      tags: [node]
+      operationId: export
+      tags: [node, both-ports]
+      security:
+        - {}
+        - token: []
+        - adminToken: []
       summary: All likes or counts, and the cursor from which the changes go on.
       description: |
         Read pages until `Likewise-More` is false. The cursor of that page is for `/v1/changes`. The lines replace all
-        that the consumer knew.
+        that the consumer knew. On a node's admin port, the admin token replaces all scopes.
         Needs the scope `events:read` under `auth jwt`, or `events:everything` for `everything`.
       parameters:
         - name: of
@@ -505,6 +511,15 @@ paths:
             be older than your data.
           schema:
             type: string
+        - name: unsynced
+          in: query
+          description: |
+            Allows a node to respond without waiting for its disk, so that a node with a full disk can still be exported.
+            A power failure may then undo writes that the export has, so do not follow `/v1/changes` from its cursor.
+            A gateway always waits.
+          schema:
+            type: string
+            enum: ["true", "false"]
         - name: limit
           in: query
           description: about the most lines in a page
@@ -880,11 +895,18 @@ paths:
   /v1/trending:
     get:
       operationId: trending
-      tags: [likes]
+      tags: [likes, both-ports]
+      security:
+        - {}
+        - token: []
+        - adminToken: []
       summary: The posts with the most likes in the last minute, in all regions.
       description: |
         Needs the scope `trending:read` under `auth jwt`, unless `trending-visibility` is `everyone`. Posts with hidden
         counts are left out. `docs/viewers.md` says how exact the numbers are.
+
+        A node's admin port needs no scope. It ranks the posts by `taps_per_second`, which only that port shows, and
+        includes posts with hidden counts and, as `~comment:ID`, the likes of comments.
       parameters:
         - name: limit
           in: query
@@ -895,7 +917,7 @@ paths:
             default: 10
       responses:
         "200":
-          description: the posts, the most likes first
+          description: the posts, the most likes first; on the admin port, the most taps first
           content:
             application/json:
               schema:
@@ -2191,36 +2213,6 @@ paths:
           $ref: "#/components/responses/Problem"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/admin/top:
-    get:
-      operationId: top
-      tags: [admin]
-      security:
-        - {}
-        - adminToken: []
-      summary: The posts that are tapped most on this node.
-      parameters:
-        - name: n
-          in: query
-          description: how many posts at most
-          schema:
-            type: integer
-            minimum: 1
-            maximum: 100
-            default: 10
-      responses:
-        "200":
-          description: the hottest post first; a post with less than a thousandth of all taps may be missing
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/HotPosts"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        default:
-          $ref: "#/components/responses/Problem"
   /v1/admin/status:
     get:
       operationId: status
@@ -2762,44 +2754,6 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "415":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
-  /v1/admin/export:
-    get:
-      operationId: exportLines
-      tags: [admin]
-      security:
-        - {}
-        - adminToken: []
-      summary: One page of all likes, base counts, comments and settings. A page may be empty although more pages follow.
-      parameters:
-        - name: cursor
-          in: query
-          description: the `Likewise-Next-Cursor` of the previous page
-          schema:
-            type: string
-      responses:
-        "200":
-          description: up to 10,000 lines
-          headers:
-            Likewise-Next-Cursor:
-              description: missing on the last page
-              schema:
-                type: string
-          content:
-            application/x-ndjson:
-              schema:
-                description: lines of JSON; `contentSchema` describes one line
-                type: string
-                contentMediaType: application/x-ndjson
-                contentSchema:
-                  $ref: "#/components/schemas/DumpLine"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "403":
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/TryAgain"
@@ -4952,7 +4906,11 @@ components:
         likes_per_minute:
           description: the likes that were made in the minute before `until`, and are not taken back
           type: integer
-          minimum: 1
+          minimum: 0
+        taps_per_second:
+          description: only on the admin port; the likes and unlikes that this node accepted, as a mean over ten seconds
+          type: number
+          minimum: 0
         change:
           description: how many likes more than in the minute before that; negative for fewer
           type: integer
@@ -5101,28 +5059,6 @@ components:
         status:
           type: string
           const: ok
-    HotPost:
-      type: object
-      required: [post, taps_per_second]
-      properties:
-        post:
-          $ref: "#/components/schemas/Id"
-        taps_per_second:
-          description: likes and unlikes that this node took, over the last `window_seconds`
-          type: number
-          exclusiveMinimum: 0
-    HotPosts:
-      type: object
-      required: [posts, window_seconds]
-      properties:
-        posts:
-          type: array
-          maxItems: 100
-          items:
-            $ref: "#/components/schemas/HotPost"
-        window_seconds:
-          type: integer
-          minimum: 1
     Peers:
       type: object
       required: [peers]

@@ -1,5 +1,6 @@
 package dev.likewise.cli.client;
 
+import dev.likewise.cli.client.NodeClient.EventsPage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.node.api.AuditReport;
@@ -10,8 +11,6 @@ import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
-import dev.likewise.node.api.HotPosts;
-import dev.likewise.node.api.HotPosts.Top;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.api.NodeStatus.MemberStatus;
 import dev.likewise.node.api.NodeView.Digests;
@@ -176,13 +175,10 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    /**
-     * The posts with the most taps on this node.
-     *
-     * @param n how many, from 1 to {@link HotPosts#POSTS_MAX}
-     */
-    public Answer<Top> top(int n) {
-        return caller.send(get("v1", "admin", "top").withQuery("n", Integer.toString(n)), Top.class);
+    /** The posts with the most taps on this node, as {@code GET /v1/trending} says on the admin port. */
+    public Answer<List<JsonObject>> trending(int limit) {
+        return caller.send(
+                get("v1", "trending").withQuery("limit", Integer.toString(limit)), json -> json.list("posts"));
     }
 
     /** A setting of the node as text; empty if it has no value or the node does not know it. */
@@ -264,16 +260,22 @@ public final class AdminClient implements AutoCloseable {
         return outcome;
     }
 
-    /** @param cursor {@link ExportPage#next} of the page before; empty for the first page */
-    public ExportPage export(Optional<String> cursor) {
-        HttpCall call = get("v1", "admin", "export");
-        cursor.ifPresent(text -> call.withQuery("cursor", text));
-        return caller.sendForText(
-                call, answer -> new ExportPage(DumpLine.decode(answer.body()), answer.header("Likewise-Next-Cursor")));
+    /**
+     * One page of {@code GET /v1/export}, as the node wrote it.
+     *
+     * @param of {@code likes}, {@code counts} or {@code everything}
+     * @param unsynced whether the page may have writes that are not durable; a node with a failed disk requires it
+     * @param cell the node's cell; empty if its cluster is no cell
+     * @param after the cursor of the previous page; empty for the first page
+     */
+    public EventsPage export(String of, boolean unsynced, String cell, Optional<String> after) {
+        HttpCall call = get("v1", "export").withQuery("of", of).withQuery("unsynced", Boolean.toString(unsynced));
+        if (!cell.isEmpty()) {
+            call.withQuery("cell", cell);
+        }
+        after.ifPresent(cursor -> call.withQuery("after", cursor));
+        return caller.sendForText(call, EventsPage::of);
     }
-
-    /** @param next empty on the last page */
-    public record ExportPage(List<DumpLine> lines, Optional<String> next) {}
 
     /**
      * Orders the cluster to forget users and posts, or only asks how far it is.

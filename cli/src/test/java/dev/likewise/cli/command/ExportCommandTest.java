@@ -13,6 +13,7 @@ import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.gateway.Gateway;
+import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where {@code export} reads from, and who may do so. {@code MovingTest} checks the content of the files. */
+@Slow
 class ExportCommandTest {
     private static final String HEADER = "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value";
     private static final String DATE = "2020-01-01T00:00:00.000000Z";

@@ -29,7 +29,8 @@ class CountingLawTest {
     void lawHoldsInTenTimesAsManyHistories(TestInfo info) {
         Property property = Property.of(info);
         property.forAll(10 * RUNS, Histories.ANY, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
-        property.forAll(10 * RUNS / 4, Histories.WITH_KINDS, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
+        property.forAll(
+                10 * RUNS / 4, Histories.WITH_KINDS, Histories.SHRINKER, history -> Cluster.run(Rule.REAL, history));
     }
 
     @Test

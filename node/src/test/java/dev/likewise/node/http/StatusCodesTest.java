@@ -307,7 +307,8 @@ class StatusCodesTest {
 
     /** A gateway has its own admin port, so the cases of that port do not apply to it. */
     static Stream<Arguments> bothVersions() {
-        return table().filter(line -> !(ThroughGateway.isOn() && line.name().contains("admin"))).flatMap(line -> Stream.of(Version.values()).map(version -> Arguments.of(line, version)));
+        return table().filter(line -> !(ThroughGateway.isOn() && line.name().contains("admin")))
+                .flatMap(line -> Stream.of(Version.values()).map(version -> Arguments.of(line, version)));
     }
 
     /** What is spoken. */

@@ -30,7 +30,7 @@ tags:
   - name: comments
     description: comments and their moderation; `docs/comments.md` explains them
   - name: node
-    description: the node itself, its events and its documents
+    description: the node itself, the change feed and the documents
   - name: admin
     description: the admin port; it needs a token unless it listens on loopback
 paths:
@@ -349,71 +349,15 @@ paths:
           $ref: "#/components/responses/SlowDown"
         default:
           $ref: "#/components/responses/Problem"
-  /v1/events:
-    get:
-      operationId: events
-      tags: [node]
-      summary: The changes that this replica has counted, as a page or a stream of events.
-      description: |
-        Needs the scope `events:read` under `auth jwt`. Each node has its own events, and a cursor is valid only at the
-        replica that gave it. So read every node at its own address, not through a load balancer. With
-        `Accept: text/event-stream` the answer is a stream. Otherwise it is one page.
-      parameters:
-        - name: after
-          in: query
-          description: |
-            The `cursor` of an event, or `Likewise-Cursor`. `0` starts at the very first event, and `end` gives only
-            future events. By default the answer starts at the oldest event that is kept.
-          schema:
-            type: string
-        - name: limit
-          in: query
-          description: the most events in a page; a stream begins with that many, and then sends all others
-          schema:
-            type: integer
-            minimum: 1
-            maximum: 1000
-            default: 1000
-        - name: with
-          in: query
-          description: further events beside the likes of posts; `comments` includes the likes of comments
-          style: form
-          explode: false
-          schema:
-            type: array
-            items:
-              type: string
-              enum: [comments, reactions, shares]
-        - name: Last-Event-ID
-          in: header
-          description: overrides `after` for a stream, because browsers send it when they reconnect
-          schema:
-            type: string
-      responses:
-        "200":
-          $ref: "#/components/responses/Feed"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "401":
-          $ref: "#/components/responses/Unauthorized"
-        "403":
-          $ref: "#/components/responses/Forbidden"
-        "410":
-          $ref: "#/components/responses/EventsGone"
-        "429":
-          $ref: "#/components/responses/SlowDown"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        default:
-          $ref: "#/components/responses/Problem"
   /v1/changes:
     get:
       operationId: changes
       tags: [node]
-      summary: The changes of the whole cluster after a cursor.
+      summary: The changes of the whole cluster after a cursor, as a page or as a stream.
       description: |
         Any node serves the writes of all nodes, and a cursor is valid at every node. Of two lines with one key, keep the
-        one with the larger `version`. A line with a count replaces the count.
+        one with the larger `version`. A line with a count replaces the count. With
+        `Accept: text/event-stream` the response is a stream of server-sent events.
         Needs the scope `events:read` under `auth jwt`, or `events:everything` for `everything`.
       parameters:
         - name: of
@@ -441,15 +385,20 @@ paths:
             type: string
         - name: limit
           in: query
-          description: about the most lines in a page
+          description: about the most lines in a page; a stream uses at most 500
           schema:
             type: integer
             minimum: 1
             maximum: 5000
             default: 5000
+        - name: Last-Event-ID
+          in: header
+          description: the `id` of the last checkpoint of a stream; it overrides `after` for a stream, and a page ignores it
+          schema:
+            type: string
       responses:
         "200":
-          $ref: "#/components/responses/Changes"
+          $ref: "#/components/responses/Feed"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -3286,23 +3235,28 @@ components:
             pattern: "^retry: [0-9]+\\n\\n(id: [0-9]+\\nevent: count\\ndata: \\{\"post\":.*,\"count\":[0-9]+,\"display\":\"[^\"]+\",\"approx\":(true|false)(,\"comment_count\":[0-9]+)?(,\"reactions\":\\{.*\\})?\\}\\n\\n)*$"
     Feed:
       description: |
-        Events in the order of the log, each once. A `text/event-stream` continues until either side ends it. It begins
-        with `retry`. Each event has its cursor as `id`, its type as `event`, and its JSON as `data`. Every 15 s the
-        node sends an `id` without an event.
+        One page, which may be empty although more follows, or a stream that continues until either side ends it. If a
+        cell does not respond, a gateway names it in the header `Likewise-Missing-Cells`, and its changes come later.
+
+        A stream begins with `retry`. Each line of a page is a `change` event. Each page is followed by a `checkpoint`
+        event, which has the cursor as its `id`, and `more`, `behind_cursor` and `missing_cells` as its data. The
+        checkpoint is repeated every 15 s. If the stream cannot continue, its last event is `problem`, with the problem
+        that a request for the next page would get.
       headers:
         Likewise-Cursor:
-          description: the cursor for the next request; only for pages
-          schema:
-            type: string
-        Likewise-Siblings:
-          description: the other nodes of this region, with commas between; each has its own events. Only on a page, and only if there are any
+          description: the cursor for the next request; on every page
           schema:
             type: string
         Likewise-More:
-          description: whether there is more to read now, which can be true for an empty page; only for pages
+          description: whether there is more to read now; on every page
           schema:
             type: string
             enum: ["true", "false"]
+        Likewise-Behind-Cursor:
+          description: this node lacks changes that you have read elsewhere, so its export would be older than your data; not with `of=counts`
+          schema:
+            type: string
+            const: "true"
         X-Accel-Buffering:
           description: tells nginx to pass events on as they come; only for streams
           schema:
@@ -3315,28 +3269,21 @@ components:
             type: string
             contentMediaType: application/x-ndjson
             contentSchema:
-              $ref: "#/components/schemas/Event"
+              $ref: "#/components/schemas/Change"
         text/event-stream:
           schema:
             type: string
-            pattern: "^retry: [0-9]+\\n\\n(id: [A-Za-z0-9_.~-]+\\nevent: [a-z_]+\\ndata: \\{\"cursor\":.*\\}\\n\\n)*$"
+            pattern: "^retry: [0-9]+\\n\\n((event: change|id: [A-Za-z0-9_.~-]+\\nevent: checkpoint|event: problem)\\ndata: \\{.*\\}\\n\\n)*$"
     Changes:
-      description: |
-        One page. It may be empty although more follows. If a cell does not answer, a gateway names it in the header
-        `Likewise-Missing-Cells`, and its changes come in a later page.
+      description: One page of an export. It may be empty although more follows.
       headers:
         Likewise-Cursor:
           required: true
           description: the cursor for the next request
           schema:
             type: string
-        Likewise-Behind-Cursor:
-          description: this node lacks changes that you have read elsewhere, so its export would be older than your data; not with `of=counts`
-          schema:
-            type: string
-            const: "true"
         Likewise-Replicas:
-          description: only in an export; a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
+          description: a hash of each replica that the cluster ever had, with commas between. Two clusters of one name have none in common
           schema:
             type: string
         Likewise-More:
@@ -3355,18 +3302,6 @@ components:
               $ref: "#/components/schemas/Change"
     ChangesGone:
       description: "`events-gone`: this node cannot go on from the cursor. Ask another node, or begin with a new export"
-      content:
-        application/problem+json:
-          schema:
-            $ref: "#/components/schemas/Problem"
-    EventsGone:
-      description: "`events-gone`: the next events are no longer kept, or this node started over as another replica"
-      headers:
-        Likewise-Cursor:
-          required: true
-          description: the cursor to continue with; the same as `oldest`
-          schema:
-            type: string
       content:
         application/problem+json:
           schema:
@@ -3644,68 +3579,6 @@ components:
         shard:
           description: the shard of the key
           type: integer
-    Event:
-      description: |
-        One change of this replica's own credit. At rest, the deltas of a post in the feeds of all replicas add up to
-        its count. Retired replicas are the exception.
-      type: object
-      required: [cursor, event_id, type, post, delta, at, version, region, replica]
-      properties:
-        cursor:
-          description: the cursor to continue after this event
-          type: string
-        event_id:
-          description: always the same for the same event
-          type: string
-        type:
-          description: |
-            `like_created` and `like_removed`: a tap on this replica changed something. `count_corrected`: a tap on
-            another replica won, so this replica undid what it had added or subtracted. `replica_retired`: changes to
-            that replica's part have no more events, so read your stored counts again. The other types come only
-            with `with`. Their deltas add up to the count of one status, of one reaction, or of the shares.
-          type: string
-          enum: [like_created, like_removed, count_corrected, replica_retired, comment_changed, reaction_changed, share_changed]
-        comment:
-          description: the id of the comment or the reply; with `comment_changed`
-          type: string
-        parent:
-          description: the top comment of a reply
-          type: string
-        status:
-          description: the status that the comment has got (1) or lost (−1)
-          type: string
-          enum: [visible, pending, filtered, restricted, deleted]
-        reaction:
-          description: with `reaction_changed`
-          type: string
-        several:
-          description: the reaction is one of several that a user may have
-          type: boolean
-          not:
-            const: false
-        post:
-          description: null with `replica_retired`, and for a reply whose parent this node lacks
-          type: [string, "null"]
-        user:
-          type: string
-        delta:
-          description: >-
-            1 or −1 for a tap. For a correction any number except 0, rarely beyond 2. 0 with `replica_retired`.
-          type: integer
-        post_author:
-          description: the post's author as this node knows them now
-          type: string
-        at:
-          description: the time in `version`; null with `replica_retired`
-          type: [string, "null"]
-        version:
-          description: the version of the tap, or when the correction was written; null with `replica_retired`
-          type: [string, "null"]
-        region:
-          type: string
-        replica:
-          description: the replica that counted; with `replica_retired`, the retired replica
-          type: string
     Id:
       description: 1 to 128 bytes of UTF-8 without control characters
       type: string
@@ -4720,9 +4593,6 @@ components:
         map_version:
           description: with `misdirected`, the version of the node's map of the cells
           type: integer
-        oldest:
-          description: with `events-gone`, the cursor before the oldest event that is kept and was not seen
-          type: string
     Liker:
       type: object
       required: [user, at]

@@ -4,13 +4,13 @@ import dev.likewise.cli.command.AuditCommand;
 import dev.likewise.cli.command.BackupCommand;
 import dev.likewise.cli.command.BaseCommand;
 import dev.likewise.cli.command.CellsCommand;
+import dev.likewise.cli.command.ChangesCommand;
 import dev.likewise.cli.command.CommentCommand;
 import dev.likewise.cli.command.CommentsCommand;
 import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
 import dev.likewise.cli.command.EraseCommand;
-import dev.likewise.cli.command.EventsCommand;
 import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.ExportCommand;
 import dev.likewise.cli.command.ImportCommand;
@@ -108,7 +108,7 @@ final class Likewise extends BaseCommand {
                 .addSubcommand(new VectorCommand(shell))
                 .addSubcommand(new ExplainCommand(shell))
                 .addSubcommand(new CompareCommand(shell))
-                .addSubcommand(new EventsCommand(shell))
+                .addSubcommand(new ChangesCommand(shell))
                 .addSubcommand(new NotifyCommand(shell))
                 .addSubcommand(SinkCommand.commandLine(shell))
                 .addSubcommand(new WaitCommand(shell))

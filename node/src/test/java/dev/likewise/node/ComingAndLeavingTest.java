@@ -94,13 +94,13 @@ class ComingAndLeavingTest {
                 .content()
                 .contains(first.view().self().toString());
 
-        String cursor = send(first.httpAddress(), "GET", "/v1/events")
+        String cursor = send(first.httpAddress(), "GET", "/v1/changes?after=end")
                 .headers()
                 .firstValue("Likewise-Cursor")
                 .orElseThrow();
         like(first, "while-away");
         await().atMost(LIMIT)
-                .until(() -> send(first.httpAddress(), "GET", "/v1/events?after=" + cursor)
+                .until(() -> send(first.httpAddress(), "GET", "/v1/changes?after=" + cursor)
                                 .statusCode()
                         == 410);
         Node second = ready(config("eu", "eu-2"));

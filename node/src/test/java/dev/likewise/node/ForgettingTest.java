@@ -15,6 +15,7 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.api.Change;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -163,7 +165,7 @@ class ForgettingTest {
                     .containsOnly(0L));
             assertThat(node.reads().rowsOf(USER, Relation.LIKE, Optional.empty(), 10))
                     .isEmpty();
-            assertThat(feed(node)).contains(USER, POST);
+            assertThat(feed(node).body()).contains(USER, POST);
             eventually(() -> {
                 assertThat(node.reads().registers(rows))
                         .noneMatch(stored -> stored.register().present());
@@ -195,7 +197,7 @@ class ForgettingTest {
         Path obstacle = Files.createDirectory(dir.resolve("eu/scrubbed.new"));
         moveClocks(DAY.multipliedBy(9).plusMinutes(20));
         for (Node node : nodes) {
-            eventually(() -> assertThat(feed(node)).doesNotContain(USER, POST));
+            eventually(() -> assertThat(feed(node).statusCode()).isEqualTo(410));
         }
         eventually(() -> assertThat(List.of(dir.resolve("us/scrubbed"), dir.resolve("ap/scrubbed")))
                 .allMatch(Files::exists));
@@ -238,7 +240,15 @@ class ForgettingTest {
         eventually(() -> assertThat(
                         ap.erasures().look(bots).toCompletableFuture().get().erasures())
                 .allMatch(one -> one.state() == State.REMOVED && one.likes() == 0));
-        assertThat(feed(us)).doesNotContain("like_removed");
+        // A later tombstone of the same user comes from settling.
+        Map<RegisterKey, Change> firstUnlikes = Change.decode(feed(us).body().getBytes(StandardCharsets.UTF_8)).stream()
+                .filter(change -> !change.present())
+                .collect(Collectors.toMap(
+                        Change::key, change -> change, (one, other) -> one.winsOver(other) ? other : one));
+        assertThat(firstUnlikes.values())
+                .extracting(change -> change.version().replica().region())
+                .isNotEmpty()
+                .doesNotContain("us");
     }
 
     @Test
@@ -446,11 +456,8 @@ class ForgettingTest {
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
     }
 
-    private String feed(Node node) throws Exception {
-        HttpResponse<String> answer =
-                http.send(request(node, "/v1/events").build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+    private HttpResponse<String> feed(Node node) throws Exception {
+        return http.send(request(node, "/v1/changes").build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private static HttpRequest.Builder request(Node node, String path) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.node.api.Erasure;
-import dev.likewise.node.api.Faults.LinkFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,10 +14,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,15 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the API writes of comments and reactions, as feeds, streams and erasures see it. Each test has its own post. */
+/** What the API writes of comments and reactions, as streams and erasures see it. Each test has its own post. */
 // A read of a stream does not end when its thread is interrupted.
 @Timeout(value = 45, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KindsAtTheEdgesTest {
-    private static final LinkFault CUT = new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final String ALL = "with=comments,reactions,shares";
 
     @TempDir
     static Path dir;
@@ -54,67 +49,6 @@ class KindsAtTheEdgesTest {
     @AfterAll
     static void stop() {
         cluster.close();
-    }
-
-    @Test
-    void theDeltasOfAllFeedsAddUpToEachCountAfterACut() throws Exception {
-        String kept = comment(us, "fed", "ann", "{'text':'my words'}");
-        String gone = comment(us, "fed", "bob", "{'text':'my words'}");
-        send(us, "PUT", "/v1/me/likes/fed", "ann", "{}");
-        cluster.awaitConverged();
-        us.faults().orElseThrow().putLinkFault("eu", CUT);
-        for (Node node : List.of(us, eu)) {
-            send(node, "DELETE", "/v1/posts/fed/comments/" + gone, "bob", "");
-            send(node, "PUT", "/v1/me/likes/fed", "bob", "{}");
-            send(node, "PUT", "/v1/me/shares/fed", "bob", "");
-            send(node, "PUT", "/v1/me/likes/fed", "ann", "{'reaction':'❤️'}");
-        }
-        send(eu, "PUT", "/v1/me/likes/fed", "cy", "{'reaction':'❤️'}");
-        send(eu, "PUT", "/v1/me/likes/fed", "cy", "{'reaction':'👍'}");
-        comment(eu, "fed", "cy", "{'text':'my words','parent':'" + kept + "'}");
-        send(eu, "PUT", "/v1/posts/fed/comments/" + kept + "/like", "cy", "");
-        us.faults().orElseThrow().healLink("eu");
-        cluster.awaitConverged();
-
-        assertThat(sums("fed", ALL))
-                .isEqualTo(Map.of(
-                        "likes",
-                        3,
-                        "👍",
-                        2,
-                        "❤️",
-                        1,
-                        "visible",
-                        1,
-                        "deleted",
-                        1,
-                        "visible under " + kept,
-                        1,
-                        "share_changed",
-                        1));
-        assertThat(sums("~comment:" + kept, ALL)).isEqualTo(Map.of("likes", 1));
-        assertThat(events(us, ALL).toString()).doesNotContain("my words");
-
-        assertThat(sums("fed", "")).isEqualTo(Map.of("likes", 3));
-        assertThat(sums("~comment:" + kept, "")).isEmpty();
-    }
-
-    @Test
-    void severalReactionsAreEventsAndACursorHoldsForAllTopics() throws Exception {
-        String start = "&after=" + cursorAtTheEnd();
-        send(us, "PUT", "/v1/posts/chat/comment-settings", "ann", "{'several_reactions':true}");
-        send(us, "PUT", "/v1/posts/chat/reactions/%F0%9F%91%8D", "bob", "");
-        send(us, "PUT", "/v1/me/likes/other", "bob", "{}");
-
-        assertThat(sums("chat", ALL)).isEqualTo(Map.of("several 👍", 1));
-        List<JsonNode> all = events(us, ALL + start);
-        assertThat(all).hasSize(3);
-        for (int i = 0; i < all.size(); i++) {
-            assertThat(events(us, ALL + "&after=" + all.get(i).get("cursor").asText()))
-                    .isEqualTo(all.subList(i + 1, all.size()));
-        }
-        JsonNode like = events(us, start).get(0);
-        assertThat(all).extracting(event -> event.get("event_id")).containsOnlyOnce(like.get("event_id"));
     }
 
     @Test
@@ -173,44 +107,6 @@ class KindsAtTheEdgesTest {
             assertThat(send(eu, "GET", replies, "ann", "")).contains("third").doesNotContain("leaver");
             assertThat(send(eu, "GET", "/v1/posts/talk2/comments", "ann", "")).doesNotContain("fourth");
         });
-    }
-
-    /** The deltas of a post in both feeds, by what they count. Sums of 0 are left out. */
-    private static Map<String, Integer> sums(String post, String query) {
-        Map<String, Integer> sums = new HashMap<>();
-        Stream.of(us, eu)
-                .flatMap(node -> events(node, query).stream())
-                .filter(event -> event.get("post").asText().equals(post))
-                .forEach(event -> sums.merge(counted(event), event.get("delta").asInt(), Integer::sum));
-        sums.values().removeIf(sum -> sum == 0);
-        return sums;
-    }
-
-    private static String counted(JsonNode event) {
-        return switch (event.get("type").asText()) {
-            case "reaction_changed" ->
-                (event.has("several") ? "several " : "") + event.get("reaction").asText();
-            case "comment_changed" ->
-                event.get("status").asText()
-                        + (event.has("parent") ? " under " + event.get("parent").asText() : "");
-            case "share_changed" -> "share_changed";
-            default -> "likes";
-        };
-    }
-
-    private static List<JsonNode> events(Node node, String query) {
-        return send(node, "GET", "/v1/events?" + query, "any", "")
-                .lines()
-                .map(KindsAtTheEdgesTest::json)
-                .toList();
-    }
-
-    private static String cursorAtTheEnd() throws Exception {
-        cluster.awaitConverged();
-        return CLIENT.send(request(us, "/v1/events?after=end").build(), HttpResponse.BodyHandlers.discarding())
-                .headers()
-                .firstValue("Likewise-Cursor")
-                .orElseThrow();
     }
 
     /** The counts of a stream in eu. A heartbeat repeats a count, so repeats are left out. */

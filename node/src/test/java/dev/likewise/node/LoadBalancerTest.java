@@ -103,7 +103,7 @@ class LoadBalancerTest {
     /** Requests that all nodes refuse with 503 must not close the region for other requests. */
     private void requireRefusalsPass() throws IOException, InterruptedException {
         for (int i = 0; i < ROUNDS; i++) {
-            HttpResponse<String> refusal = send(request("/v1/events").header("Accept", "text/event-stream"));
+            HttpResponse<String> refusal = send(request("/v1/changes").header("Accept", "text/event-stream"));
             assertThat(refusal.statusCode()).isEqualTo(503);
             assertThat(refusal.headers().firstValue("Retry-After")).isPresent();
         }

@@ -219,7 +219,7 @@ class VisitorsTest {
     void aVisitorHasNoScopeAndIsNoAccount() {
         String token = visitor(us);
 
-        for (String path : List.of("/v1/posts/p/vector", "/v1/events", "/v1/posts/p/likers")) {
+        for (String path : List.of("/v1/posts/p/vector", "/v1/changes", "/v1/posts/p/likers")) {
             assertThat(get(us, path, token).status()).as(path).isEqualTo(403);
         }
         assertThat(call(us, "POST", "/v1/me/adopt", token, Map.of("visitor_token", visitor(us)))

@@ -9,7 +9,7 @@
  *   <li>{@code store}: the interface of a store, and the driver's contract.
  *   <li>{@code link}: the links of one node to its peers.
  *   <li>{@code wire}: records and messages as bytes.
- *   <li>{@code feed}: a replica's own log as events.
+ *   <li>{@code feed}: the logs of all origins as a change feed.
  *   <li>{@code memory}: a store in memory that can crash, for tests and the simulator.
  * </ul>
  */

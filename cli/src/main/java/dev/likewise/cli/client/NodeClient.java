@@ -24,9 +24,6 @@ import java.util.stream.Collectors;
  * and can be repeated without harm.
  */
 public final class NodeClient implements AutoCloseable {
-    /** The largest limit of {@link #events}. */
-    public static final int EVENTS_MAX = 1_000;
-
     /** The most posts of one lookup. */
     private static final int LOOKUP_POSTS_MAX = 200;
 
@@ -194,21 +191,6 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * What the node has counted, as events.
-     *
-     * @param after the cursor of the event before the first one; empty for the oldest event that is kept
-     * @param limit how many at most, from 1 to {@link #EVENTS_MAX}
-     */
-    public EventsPage events(Who who, Optional<String> after, int limit, List<String> with) {
-        HttpCall call = who.call("GET", "v1", "events").withQuery("limit", Integer.toString(limit));
-        after.ifPresent(at -> call.withQuery("after", at));
-        if (!with.isEmpty()) {
-            call.withQuery("with", String.join(",", with));
-        }
-        return caller.sendForText(call, EventsPage::of);
-    }
-
-    /**
      * The changes of the whole cluster after a cursor.
      *
      * @param everything whether to read all relations, not only likes
@@ -290,20 +272,18 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * Consecutive events of one node.
+     * A page of the changes or of an export.
      *
      * @param lines one JSON object each, as the node wrote it
      * @param next the cursor for the next page
-     * @param more whether the next page has events now
-     * @param siblings the names of the region's other nodes, with commas between; empty if there are none
+     * @param more whether the next page is available now
      */
-    public record EventsPage(List<String> lines, String next, boolean more, String siblings) {
+    public record EventsPage(List<String> lines, String next, boolean more) {
         private static EventsPage of(HttpAnswer answer) {
             return new EventsPage(
                     new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
                     cursor(answer),
-                    hasMore(answer),
-                    answer.header("Likewise-Siblings").orElse(""));
+                    hasMore(answer));
         }
     }
 

@@ -72,7 +72,7 @@ public final class ExportCommand extends ClientCommand {
             names = "--of",
             paramLabel = "WHAT",
             description = "Export for a consumer of the changes: likes, counts or everything. Reads from --url, writes"
-                    + " NDJSON, and prints the cursor from which 'likewise events --of' goes on.")
+                    + " NDJSON, and prints the cursor from which 'likewise changes --of' goes on.")
     String of;
 
     private long likes;
@@ -124,7 +124,7 @@ public final class ExportCommand extends ClientCommand {
         NodeClient node = nodes().get(0);
         ExportedForConsumer done = write(begun, out -> writeLines(node, out, output));
         String summary = "exported " + Text.count(done.lines(), "line") + "; go on with '" + Shell.program()
-                + " events --of " + of + " --follow --after " + done.cursor() + "'";
+                + " changes --of " + of + " --follow --after " + done.cursor() + "'";
         return report(done, summary, output);
     }
 

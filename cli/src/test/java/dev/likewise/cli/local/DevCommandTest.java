@@ -164,12 +164,11 @@ class DevCommandTest {
             assertThat(get(url(grown) + "/_dev/us-2/v1/ping").headers().allValues("Likewise-Node"))
                     .containsExactly("us-2");
 
-            CommandRun events = run("events --url " + url(grown));
-            assertThat(events.err()).contains("for the whole region also read us-2");
-            assertThat(run("events --after " + events.json().text("cursor") + " --url " + second.text("http"))
-                            .err())
-                    .contains("ask us-1 at " + url(grown));
-            assertThat(run("retire " + events.json().text("replica") + " --dry-run --admin " + second.text("admin"))
+            CommandRun changes = run("changes --url " + url(grown));
+            String version = JsonObject.read(changes.lines().get(0).getBytes(StandardCharsets.UTF_8))
+                    .text("version");
+            String replica = version.substring(version.indexOf('@') + 1);
+            assertThat(run("retire " + replica + " --dry-run --admin " + second.text("admin"))
                             .out())
                     .contains("Region us then has one node");
         }

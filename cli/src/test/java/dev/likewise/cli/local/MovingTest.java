@@ -124,7 +124,7 @@ class MovingTest {
                 .json();
         ok(run(from, "export", counts.toString(), "--of", "counts"));
         ok(run(from, "like", "p", "--user", "cy"));
-        List<String> changes = ok(run(from, "events", "--of", "likes", "--after", exported.text("cursor")))
+        List<String> changes = ok(run(from, "changes", "--of", "likes", "--after", exported.text("cursor")))
                 .lines();
         ok(run(to, "import", likes.toString(), "--strict"));
 

@@ -1,38 +1,18 @@
 package dev.likewise.node.api;
 
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.replication.feed.ClusterReader;
-import dev.likewise.replication.feed.FeedEvent.Topic;
-import dev.likewise.replication.feed.FeedPage;
-import dev.likewise.replication.feed.FeedPosition;
-import java.util.Set;
 import java.util.function.Function;
 
-/**
- * The logs of this node as events; only durable records. Safe for all threads. All methods but {@link #end} may read
- * the disk, and throw {@link dev.likewise.replication.store.StoreException} if they cannot.
- */
+/** The durable logs of all origins at this node, for the change feed. Safe for all threads. */
 public interface EventLog {
-    /** The position after the last durable event of the own log. Never blocks. */
-    FeedPosition end();
-
-    /** The position before the oldest event that is kept. */
-    FeedPosition oldest();
-
-    /**
-     * The events after a position that is not beyond {@link #end}.
-     *
-     * @param limit how many at most, at least 1
-     * @throws dev.likewise.replication.feed.TrimmedException if the first of these events are no longer kept
-     */
-    FeedPage page(FeedPosition after, int limit, Set<Topic> topics);
-
-    /** Retired replicas whose columns this node derives in all shards. Counts include what is left of their taps. */
-    Set<ReplicaId> retired();
+    /** The number of records that are durable here, of all origins and shards, including trimmed ones. Never blocks. */
+    long progress();
 
     /**
      * Reads the logs of all origins, or the registers. Returns when all that the function may have seen is durable, so a
      * power failure cannot take it back.
+     *
+     * @throws dev.likewise.replication.store.StoreException if the disk cannot be read
      */
     <T> T readCluster(Function<ClusterReader, T> reading);
 }

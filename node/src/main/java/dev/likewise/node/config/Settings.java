@@ -734,8 +734,8 @@ public record Settings(
                     name = "events-followers-max",
                     value = "100",
                     range = "0 to 10000",
-                    help = "Clients that may follow the events at the same time. Further ones get 503. Pages of"
-                            + " events do not count.")
+                    help = "Clients that may stream /v1/changes at the same time. Further ones get 503. Pages of"
+                            + " changes do not count.")
             int eventsFollowersMax,
 
             @Setting(

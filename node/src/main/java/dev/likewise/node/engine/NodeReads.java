@@ -1,6 +1,7 @@
 package dev.likewise.node.engine;
 
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -14,10 +15,6 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.engine.StoreRecovery.Generation;
 import dev.likewise.replication.feed.ClusterReader;
-import dev.likewise.replication.feed.FeedEvent.Topic;
-import dev.likewise.replication.feed.FeedPage;
-import dev.likewise.replication.feed.FeedPosition;
-import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
@@ -33,7 +30,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -42,7 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reads counts from memory first, and registers from the store. Reads the own log up to the end that the published
+ * Reads counts from memory first, and registers from the store. Reads the logs up to the end that the published
  * views show as durable. Safe for all threads.
  */
 final class NodeReads implements Reads, EventLog, Receipts {
@@ -200,26 +196,11 @@ final class NodeReads implements Reads, EventLog, Receipts {
     }
 
     @Override
-    public FeedPosition end() {
-        return FeedPosition.behind(
-                views.all().stream().map(view -> view.applied().seq(self)).toList());
-    }
-
-    @Override
-    public FeedPosition oldest() {
-        FeedPosition end = end();
-        return recovery.current().read(store -> reader(store, Set.of()).oldest(end));
-    }
-
-    @Override
-    public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
-        // Read the end first: every later store has the records that are durable now.
-        FeedPosition end = end();
-        return recovery.current().read(store -> reader(store, topics).page(after, end, limit));
-    }
-
-    private FeedReader reader(EngineStore store, Set<Topic> topics) {
-        return new FeedReader(self, shards(store), topics);
+    public long progress() {
+        return views.all().stream()
+                .flatMap(view -> view.applied().asMap().values().stream())
+                .mapToLong(LogPosition::seq)
+                .sum();
     }
 
     private static List<ShardReader> shards(EngineStore store) {
@@ -229,7 +210,8 @@ final class NodeReads implements Reads, EventLog, Receipts {
     @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
         Generation now = recovery.current();
-        T result = now.read(store -> reading.apply(clusterReader(store)));
+        T result = now.read(
+                store -> reading.apply(new ClusterReader(self, recovery.members(), shards(store), views.all())));
         List<VersionVector> seen = now.read(store ->
                 shards(store).stream().map(shard -> shard.state().applied()).toList());
         long deadline = System.nanoTime() + SYNC_WAIT.toNanos();
@@ -242,15 +224,6 @@ final class NodeReads implements Reads, EventLog, Receipts {
         // After a failure, the views are those of a store that may have lost what was read.
         now.requireWorking();
         return result;
-    }
-
-    @Override
-    public Set<ReplicaId> retired() {
-        return recovery.current().read(store -> clusterReader(store).retired());
-    }
-
-    private ClusterReader clusterReader(EngineStore store) {
-        return new ClusterReader(self, recovery.members(), shards(store), views.all());
     }
 
     @Override

@@ -110,8 +110,6 @@ final class NameSearch {
 
     private void record(DecodedRecord record) {
         record.taps().forEach(tap -> row(Erasure.namedBy(tap.key(), tap.register())));
-        record.corrections().forEach(correction -> row(Erasure.namedBy(correction.key())));
-        record.kindChanges().forEach(change -> row(Erasure.namedBy(change.key())));
         record.columns().keySet().forEach(subject -> row(Erasure.namedBy(subject)));
         record.receipts().forEach(answer -> user(answer.user()));
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * A gateway's cursor: the cursors of cells or of nodes, each under a number. Every gateway accepts it. Immutable.
+ * A gateway's cursor: the cursors of cells, each under a number. Every gateway accepts it. Immutable.
  *
  * <p>The text is a {@link Cursor} over the numbers, and then each part after a dot. The parts stay as they are, because
  * a second base64 would make them a third longer.

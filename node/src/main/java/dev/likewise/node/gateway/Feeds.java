@@ -5,6 +5,9 @@ import dev.likewise.crdt.CellMap.Cell;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.http.ForGateways;
+import dev.likewise.node.http.events.ChangeStreams;
+import dev.likewise.node.http.events.ChangesPage;
+import dev.likewise.node.http.events.ChangesRoute;
 import dev.likewise.node.http.events.FeedQuery;
 import dev.likewise.node.http.events.FeedQuery.Of;
 import dev.likewise.node.http.likes.Services;
@@ -96,12 +99,10 @@ final class Feeds {
         this.nanos = nanos;
     }
 
-    List<RouteSpec> routes() {
+    List<RouteSpec> routes(ChangeStreams streams) {
         return List.of(
-                RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, (request, responder) -> {
-                    FeedQuery query = query(request);
-                    services.respondFromDisk(responder, () -> changes(map(), query));
-                }),
+                // Only the cells know whether they have new changes, so a stream asks them at each of its polls.
+                ChangesRoute.spec(this::changes, nanos, streams, services),
                 RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, (request, responder) -> {
                     FeedQuery query = query(request);
                     services.pool().runBulk(responder, () -> responder.respond(export(map(), query)));
@@ -111,12 +112,16 @@ final class Feeds {
     private FeedQuery query(Request request) {
         FeedQuery query = FeedQuery.of(request);
         services.credentials().requireScope(request, query.of().scope());
+        refuseCell(request);
+        return query;
+    }
+
+    private static void refuseCell(Request request) {
         if (request.query().has(FeedQuery.CELL)) {
             throw ProblemException.field(
                     FeedQuery.CELL,
                     "cell: a gateway serves all cells together (expected: none, or ask a node of that cell)");
         }
-        return query;
     }
 
     /** If a node has another map, the consumer gets a 503 or a page without that cell. Its next request finds the new map. */
@@ -125,7 +130,9 @@ final class Feeds {
     }
 
     /** A cell that does not answer keeps its cursor, and the others go on. */
-    private Response changes(CellMap map, FeedQuery query) {
+    private ChangesPage changes(Request request, FeedQuery query) {
+        refuseCell(request);
+        CellMap map = map();
         String after = query.after().orElse(FeedQuery.START);
         FeedCursor cursor = changesCursor(map, after);
         Map<Cell, CompletableFuture<Page>> asked = new LinkedHashMap<>();
@@ -159,13 +166,9 @@ final class Feeds {
                     .orElseThrow();
         }
         byte[] lines = query.of() == Of.COUNTS ? counts(map, cursor, pages, false) : changesOf(map, pages);
-        Response response = FeedQuery.page(lines, cursor.text(FeedQuery.CHANGES), more);
-        if (!missing.isEmpty()) {
-            response.with(FeedQuery.MISSING, String.join(", ", missing.keySet()));
-        }
         boolean isBehind = !missing.isEmpty()
                 || pages.stream().anyMatch(page -> page.header(FeedQuery.BEHIND).isPresent());
-        return isBehind ? response.with(FeedQuery.BEHIND, "true") : response;
+        return new ChangesPage(lines, cursor.text(FeedQuery.CHANGES), more, isBehind, List.copyOf(missing.keySet()));
     }
 
     private FeedCursor changesCursor(CellMap map, String after) {

@@ -5,8 +5,7 @@ import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.Role;
 import dev.likewise.node.http.admin.AdminApi;
-import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.events.EventsRoute;
+import dev.likewise.node.http.events.ChangeStreams;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.WarmRoute;
@@ -28,8 +27,7 @@ final class GatewayRole implements Role {
     private final Comments comments;
     private final Audience audience;
     private final Feeds feeds;
-    private final Events events;
-    private final EventHub followers;
+    private final ChangeStreams followers;
     private final Warming warming;
 
     /** @param nanos a monotonic clock */
@@ -50,8 +48,7 @@ final class GatewayRole implements Role {
         comments = new Comments(cells, services, rates);
         audience = new Audience(cells, services, rates);
         feeds = new Feeds(cells, services, nanos);
-        events = new Events(cells);
-        followers = new EventHub(settings.followersMax());
+        followers = new ChangeStreams(settings.followersMax());
         warming = new Warming(cells, backend.reads(), nanos);
     }
 
@@ -59,8 +56,7 @@ final class GatewayRole implements Role {
     public List<RouteSpec> routes() {
         List<RouteSpec> routes = new ArrayList<>(comments.routes(backend));
         routes.addAll(audience.routes(settings.audience()));
-        routes.add(EventsRoute.spec(followers, events, services));
-        routes.addAll(feeds.routes());
+        routes.addAll(feeds.routes(followers));
         return routes;
     }
 

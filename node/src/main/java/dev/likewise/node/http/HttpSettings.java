@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * @param readThreads threads that may wait for the disk
  * @param readQueueMax the most reads that wait for a read thread; more get 503
  * @param batchesMax the most batches that run at once; more get 503 before their body is read
- * @param followersMax the most clients that follow the events at once; more get 503
+ * @param followersMax the most clients that follow the changes at once; more get 503
  * @param drainMillis how long running requests may take when the node stops
  * @param comments reactions, comments and the filter
  * @param audience views and trending posts

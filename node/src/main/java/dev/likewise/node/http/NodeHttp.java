@@ -316,7 +316,7 @@ public final class NodeHttp implements AutoCloseable {
         return live.watched();
     }
 
-    /** The number of clients that follow the events. */
+    /** The number of clients that follow the changes. */
     public int followers() {
         return role.followers();
     }

@@ -5,9 +5,8 @@ import dev.likewise.node.http.admin.AdminApi;
 import dev.likewise.node.http.admin.Gateways;
 import dev.likewise.node.http.audience.AudienceApi;
 import dev.likewise.node.http.comments.CommentsApi;
+import dev.likewise.node.http.events.ChangeStreams;
 import dev.likewise.node.http.events.ClusterRoutes;
-import dev.likewise.node.http.events.EventHub;
-import dev.likewise.node.http.events.EventsRoute;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -25,7 +24,7 @@ final class NodeRole implements Role {
     private final RateLimits rates;
     private final CommentsApi comments;
     private final AudienceApi audience;
-    private final EventHub events;
+    private final ChangeStreams streams;
     private final ClusterRoutes feeds;
     private final Gateways gateways;
 
@@ -35,7 +34,7 @@ final class NodeRole implements Role {
         this.rates = rates;
         comments = new CommentsApi(backend.core(), services, rates, settings.comments());
         audience = new AudienceApi(backend, services, rates, settings.audience());
-        events = new EventHub(settings.followersMax());
+        streams = new ChangeStreams(settings.followersMax());
         feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);
     }
@@ -44,8 +43,7 @@ final class NodeRole implements Role {
     public List<RouteSpec> routes() {
         List<RouteSpec> routes = new ArrayList<>(comments.routes());
         routes.addAll(audience.routes());
-        routes.add(EventsRoute.spec(events, backend.events(), services));
-        routes.addAll(feeds.specs());
+        routes.addAll(feeds.specs(streams));
         return routes;
     }
 
@@ -84,7 +82,7 @@ final class NodeRole implements Role {
         Forwarding forwarding = new Forwarding(services.taps(), rates, publicPort);
         backend.siblings().serveWith(forwarding::serve);
         gateways.serveWith(forwarding);
-        events.start();
+        streams.start();
         audience.start();
         return comments.start().and(gateways);
     }
@@ -96,13 +94,13 @@ final class NodeRole implements Role {
 
     @Override
     public int followers() {
-        return events.following();
+        return streams.following();
     }
 
     @Override
     public void close() {
         comments.close();
         audience.close();
-        events.close();
+        streams.close();
     }
 }

@@ -297,11 +297,12 @@ class DivisionTest {
         assertThat(liked).hasSize(420);
         for (String name : List.of("eu-a", "eu-b")) {
             URI events = URI.create(
-                    "http://127.0.0.1:" + nodes.get(name).httpAddress().getPort() + "/v1/events?limit=1000");
+                    "http://127.0.0.1:" + nodes.get(name).httpAddress().getPort() + "/v1/changes?cell="
+                            + nodes.get(name).cell().name());
             try (InputStream in = events.toURL().openStream()) {
                 assertThat(new String(in.readAllBytes(), UTF_8))
-                        .contains("like_created")
-                        .doesNotContain("like_removed");
+                        .contains("\"liked\":true")
+                        .doesNotContain("\"liked\":false");
             }
         }
     }

@@ -44,8 +44,7 @@ class CountLaneTest {
     private static StoredRecord record() {
         HybridTimestamp time = HybridTimestamp.ofMicros(1_700_000_000_000_000L);
         RecordBuilder builder = new RecordBuilder(PEER);
-        builder.tap(
-                RegisterKey.like("p1", "theirs"), new Register(new Stamp(time, PEER), true, Credits.of(PEER, 1)), true);
+        builder.tap(RegisterKey.like("p1", "theirs"), new Register(new Stamp(time, PEER), true, Credits.of(PEER, 1)));
         return builder.seal(1, 0, time, Map.of(POST, PnVector.of(PEER, new PnCounter(1, 0))));
     }
 

@@ -24,11 +24,12 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The three feeds at a gateway over two real cells. {@code CellsFollowerTest} reads them with a real consumer. */
+/** The changes and the export at a gateway over two real cells. {@code CellsFollowerTest} reads them with a real consumer. */
 class GatewayFeedsTest {
     private final AtomicLong aheadNanos = new AtomicLong();
     private TestCells cells;
@@ -168,7 +169,7 @@ class GatewayFeedsTest {
         nearest.like("p");
         nearest.like("q");
         cell.awaitConverged();
-        eventually(() -> assertThat(nearest.status("/v1/events?after=0")).isEqualTo(410));
+        eventually(() -> assertThat(nearest.status("/v1/changes?after=0")).isEqualTo(410));
 
         assertThat(read("/v1/changes?of=likes", "0").lines()).hasSize(2);
         String ofNode = nearest.ok("GET", "/v1/changes?after=end", "")
@@ -178,12 +179,6 @@ class GatewayFeedsTest {
         assertThat(anybody.status("/v1/changes?after=" + ofNode)).isEqualTo(410);
         assertThat(anybody.status("/v1/export?not_before=" + ofNode)).isEqualTo(200);
         assertThat(anybody.status("/v1/changes?after=nonsense")).isEqualTo(400);
-
-        HttpResponse<String> gone = anybody.call("GET", "/v1/events?after=0", "");
-        assertThat(gone.statusCode()).isEqualTo(410);
-        String oldest = gone.headers().firstValue("Likewise-Cursor").orElseThrow();
-        eventually(() -> assertThat(anybody.status("/v1/events?limit=1")).isEqualTo(200));
-        assertThat(FeedCursor.parse("/v1/events", oldest)).isPresent();
     }
 
     @Test
@@ -242,35 +237,41 @@ class GatewayFeedsTest {
     }
 
     @Test
-    void eventsAreThoseOfAllNodesAndEachLineHasACursorForAll() throws Exception {
-        Node eu = cells.cell("a", "us", "eu").get("eu");
+    void streamHasTheChangesOfAllCellsAndNamesAMissingCell() throws Exception {
+        cells.cell("a", "us");
         cells.cell("b", "us");
         startGateway();
-        like("first", "a", 0, 1);
-        like("second", "b", 0);
-        new Client(eu.httpAddress(), Client.of(gateway, "a", 2).user()).like("far");
+        like("first", "a", 0);
 
-        Read all = read("/v1/events?limit=1", "");
-        assertThat(all.each("post")).containsExactlyInAnyOrder("first", "first", "second", "far");
-        for (int i = 0; i < all.lines().size(); i++) {
-            assertThat(read("/v1/events?limit=9", all.lines().get(i).text("cursor"))
-                            .each("event_id"))
-                    .containsExactlyInAnyOrderElementsOf(
-                            all.each("event_id").subList(i + 1, all.lines().size()));
-        }
-        try (Stream<String> stream = anybody.stream("/v1/events?with=shares&after=end")) {
-            Client.of(gateway, "b", 0).ok("PUT", "/v1/me/shares/second", "");
-            assertThat(CompletableFuture.supplyAsync(() ->
-                            stream.filter(line -> line.startsWith("event:")).findFirst()))
-                    .succeedsWithin(Client.LIMIT)
-                    .isEqualTo(Optional.of("event: share_changed"));
-        }
+        try (Stream<String> likes = anybody.stream("/v1/changes");
+                Stream<String> counts = anybody.stream("/v1/changes?of=counts")) {
+            Iterator<String> ofLikes = likes.iterator();
+            Iterator<String> ofCounts = counts.iterator();
+            awaitLine(ofLikes, "\"post\":\"first\"");
+            String cursor = awaitLine(ofLikes, "id: ").substring("id: ".length());
+            like("first", "b", 0);
+            awaitLine(ofLikes, Client.of(gateway, "b", 0).user());
+            awaitLine(ofCounts, "{\"post\":\"first\",\"count\":2}");
+            assertThat(read("/v1/changes?of=likes", cursor).each("user"))
+                    .containsExactly(Client.of(gateway, "b", 0).user());
 
-        stop("a", "eu");
-        like("second", "b", 1);
-        Read partial = read("/v1/events?limit=9", all.cursor());
-        assertThat(partial.each("post")).containsExactly("second");
-        assertThat(partial.headers().firstValue("Likewise-Siblings")).contains("a/eu/eu-1");
-        assertThat(anybody.status("/v1/events?after=end")).isEqualTo(503);
+            stop("b", "us");
+
+            awaitLine(ofLikes, "\"missing_cells\":[\"b\"]");
+            like("second", "a", 0);
+            awaitLine(ofLikes, "\"post\":\"second\"");
+            // A sum needs all cells.
+            awaitLine(ofCounts, "event: problem");
+            assertThat(ofCounts.next()).contains("\"status\":503");
+        }
+    }
+
+    /** Reads a stream up to the next line that contains a string. */
+    private static String awaitLine(Iterator<String> stream, String part) throws Exception {
+        return CompletableFuture.supplyAsync(() -> Stream.generate(stream::next)
+                        .filter(line -> line.contains(part))
+                        .findFirst()
+                        .orElseThrow())
+                .get(Client.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -41,8 +41,8 @@ class ApiThroughGatewayTest {
             List.of("Joining"),
             "Its tick lasts a day. At a gateway a post is quiet only two ticks after its first viewer came.",
             List.of("LiveAtOnce"),
-            "It reads the log of one replica. A gateway unites all logs; see GatewayFeedsTest.",
-            List.of("Events"),
+            "It trims and breaks the log of one node. GatewayFeedsTest follows the stream of a gateway.",
+            List.of("ChangeStream"),
             "It covers both ports. Its public cases run here, in DocumentAgain.",
             List.of("OpenApi"));
 

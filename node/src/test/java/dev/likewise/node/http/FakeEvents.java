@@ -1,17 +1,11 @@
 package dev.likewise.node.http;
 
-import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.EventLog;
 import dev.likewise.replication.feed.ClusterReader;
-import dev.likewise.replication.feed.FeedEvent.Topic;
-import dev.likewise.replication.feed.FeedPage;
-import dev.likewise.replication.feed.FeedPosition;
-import dev.likewise.replication.feed.FeedReader;
 import dev.likewise.replication.memory.MemoryNodeStore;
 import dev.likewise.replication.memory.MemoryNodeStore.MemoryFaults;
 import dev.likewise.replication.replica.ShardView;
@@ -25,11 +19,8 @@ import dev.likewise.replication.wire.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,12 +29,6 @@ final class FakeEvents implements EventLog {
     private final Runnable beforeReads;
     private final Supplier<MemberTable> members;
     private final MemoryNodeStore store;
-    /** Of retired replicas, those whose columns are derived. */
-    final Set<ReplicaId> retired = new TreeSet<>();
-
-    /** How many events were read so far, by whomever. */
-    final AtomicInteger shown = new AtomicInteger();
-
     /** How often somebody began to read. */
     final AtomicInteger asked = new AtomicInteger();
 
@@ -53,8 +38,8 @@ final class FakeEvents implements EventLog {
         this.beforeReads = beforeReads;
     }
 
-    synchronized void tap(int shard, RegisterKey key, Register register, boolean changed) {
-        append(shard, register.stamp().time(), record -> record.tap(key, register, changed));
+    synchronized void tap(int shard, RegisterKey key, Register register) {
+        append(shard, key, register);
         ShardReader held = store.shard(shard);
         StoredRegister after =
                 StoredRegister.of(register, held.state().applied().seq(FakeNode.SELF));
@@ -63,20 +48,13 @@ final class FakeEvents implements EventLog {
         store.commit(List.of(new Commit(shard, List.of(write), new TreeMap<>(), List.of(), held.state())));
     }
 
-    void correction(int shard, RegisterKey key, int delta, Stamp at) {
-        append(shard, at.time(), record -> record.correction(key, delta));
-    }
-
-    void kindChange(RegisterKey key, int kind, int delta) {
-        append(0, HybridTimestamp.ofMicros(1), record -> record.kindChange(key, kind, delta));
-    }
-
-    private synchronized void append(int shard, HybridTimestamp at, Consumer<RecordBuilder> content) {
+    private synchronized void append(int shard, RegisterKey key, Register register) {
         RecordBuilder builder = new RecordBuilder(FakeNode.SELF);
-        content.accept(builder);
+        builder.tap(key, register);
         ShardState state = store.shard(shard).state();
         var end = state.applied().of(FakeNode.SELF);
-        StoredRecord record = builder.seal(end.seq() + 1, end.chain(), at, Map.of());
+        StoredRecord record =
+                builder.seal(end.seq() + 1, end.chain(), register.stamp().time(), Map.of());
         ShardState next = state.with(state.applied().with(FakeNode.SELF, record.position()), state.clock());
         commit(shard, List.of(record), Map.of(), next);
     }
@@ -88,8 +66,7 @@ final class FakeEvents implements EventLog {
         }
     }
 
-    /** Erases all that there is of one shard. */
-    synchronized void trim(int shard) {
+    private void trim(int shard) {
         ShardState state = store.shard(shard).state();
         long last = state.applied().seq(FakeNode.SELF);
         commit(shard, List.of(), Map.of(FakeNode.SELF, last), state);
@@ -107,34 +84,21 @@ final class FakeEvents implements EventLog {
         return shards;
     }
 
-    private FeedReader reader(Set<Topic> topics) {
-        asked.incrementAndGet();
-        beforeReads.run();
-        return new FeedReader(FakeNode.SELF, shards(), topics);
-    }
-
     @Override
-    public synchronized FeedPosition end() {
-        return FeedPosition.behind(shards().stream()
-                .map(shard -> shard.state().applied().seq(FakeNode.SELF))
-                .toList());
-    }
-
-    @Override
-    public FeedPosition oldest() {
-        return reader(Set.of()).oldest(end());
-    }
-
-    @Override
-    public FeedPage page(FeedPosition after, int limit, Set<Topic> topics) {
-        FeedPage page = reader(topics).page(after, end(), limit);
-        shown.addAndGet(page.entries().size());
-        return page;
+    public synchronized long progress() {
+        return shards().stream()
+                .mapToLong(shard -> shard.state().applied().seq(FakeNode.SELF))
+                .sum();
     }
 
     @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
+        asked.incrementAndGet();
         beforeReads.run();
+        return read(reading);
+    }
+
+    private synchronized <T> T read(Function<ClusterReader, T> reading) {
         List<ShardView> views = new ArrayList<>();
         for (ShardReader shard : shards()) {
             ShardState state = shard.state();
@@ -142,11 +106,5 @@ final class FakeEvents implements EventLog {
                     views.size(), state.applied(), state.purged(), state.horizon(), state.clock(), Map.of(), 0));
         }
         return reading.apply(new ClusterReader(FakeNode.SELF, members.get(), shards(), views));
-    }
-
-    @Override
-    public synchronized Set<ReplicaId> retired() {
-        beforeReads.run();
-        return new TreeSet<>(retired);
     }
 }

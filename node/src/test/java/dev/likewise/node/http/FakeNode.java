@@ -103,7 +103,6 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     final AtomicReference<Runnable> afterLook = new AtomicReference<>(() -> {});
 
     final AtomicInteger failedReads = new AtomicInteger();
-    volatile boolean trimmed;
     volatile ReplicaId self = SELF;
     volatile boolean likesInMemory;
     volatile RuntimeException readFault;
@@ -182,7 +181,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
         Register register = made.get();
         int d = register.weight() - old.weight();
         registers.put(tap.key(), register);
-        events.tap(placement().shardOf(tap.key()), tap.key(), register, d != 0);
+        events.tap(placement().shardOf(tap.key()), tap.key(), register);
         UserRange half = halfOf(tap.key());
         PnVector after = sum(tap.key().subject(), half);
         for (ReplicaId column : CountingRule.columns(old, register, SELF)) {

@@ -6,12 +6,9 @@ import dev.likewise.crdt.Body;
 import dev.likewise.crdt.CellMap;
 import dev.likewise.crdt.CountingRule;
 import dev.likewise.crdt.HybridTimestamp;
-import dev.likewise.crdt.Member;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
-import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
@@ -92,42 +89,17 @@ final class Givens {
         Stamp stamp = new Stamp(LATER, FakeNode.SELF);
         Body text = Body.of(1, new byte[] {1});
         FakeEvents log = running.node.events;
-        log.tap(0, RegisterKey.like("p1", "u1"), CountingRule.tap(Register.NEVER, 1, 2, Body.NONE, LATER, stamp), true);
-        log.tap(0, RegisterKey.base("p1"), CountingRule.tap(Register.NEVER, 7, LATER, stamp), true);
+        log.tap(0, RegisterKey.like("p1", "u1"), CountingRule.tap(Register.NEVER, 1, 2, Body.NONE, LATER, stamp));
+        log.tap(0, RegisterKey.base("p1"), CountingRule.tap(Register.NEVER, 7, LATER, stamp));
         log.tap(
                 0,
                 new RegisterKey(Subject.comments("p1"), "c"),
-                CountingRule.tap(Register.NEVER, 1, 2, text, LATER, stamp),
-                true);
-    }
-
-    /** What the other region wrote won over a like here. */
-    static void corrected(RunningNode running) {
-        running.node.events.correction(0, RegisterKey.like("p1", "u1"), -1, new Stamp(LATER, FakeNode.SELF));
-    }
-
-    static void changedKinds(RunningNode running) {
-        FakeEvents events = running.node.events;
-        events.kindChange(new RegisterKey(Subject.replies("c1"), "c2"), 1, 1);
-        events.kindChange(RegisterKey.like("p1", "u1"), 1, 1);
-        for (int relation : List.of(Relation.REACTION, Relation.SHARE)) {
-            events.correction(
-                    0, new RegisterKey(new Subject(relation, "p1"), "u1"), -1, new Stamp(LATER, FakeNode.SELF));
-        }
+                CountingRule.tap(Register.NEVER, 1, 2, text, LATER, stamp));
     }
 
     static void twoCells(RunningNode running) {
         List<String> urls = List.of("http://127.0.0.1:1");
         running.cell.learn(CellMap.even(Map.of("main", urls, "other", urls)));
-    }
-
-    static void sibling(RunningNode running) {
-        running.node.members = running.node.members.with(ReplicaId.of("us", "us-2", "0cc"), Member.UNKNOWN);
-    }
-
-    static void retired(RunningNode running) {
-        running.node.members = running.node.members.with(FakeNode.OTHER, new Member(2, List.of(), List.of(), true));
-        running.node.events.retired.add(FakeNode.OTHER);
     }
 
     /** No event is kept any more. */

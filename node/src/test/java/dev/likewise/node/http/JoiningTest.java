@@ -63,15 +63,7 @@ class JoiningTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "/v1/ping",
-                "/v1/regions",
-                "/v1/reactions",
-                "/v1/posts/p/vector",
-                "/v1/posts/p/edges/u",
-                "/v1/events"
-            })
+    @ValueSource(strings = {"/v1/ping", "/v1/regions", "/v1/reactions", "/v1/posts/p/vector", "/v1/posts/p/edges/u"})
     void whatIsOfThisNodeIs(String path) {
         assertThat(running.get(path).statusCode()).isBetween(200, 204);
     }

@@ -24,23 +24,10 @@ final class ReadCases {
 
     private static final String LIKES_CURSOR = "ATBRIMDyABAAcDK7c3GUHqopXA";
 
-    /** Behind the first event of the same. */
-    private static final String EVENTS_CURSOR = "AQQBAAAAAAACUkzCNCdD5A";
-
     private ReadCases() {}
 
     static Stream<ApiCase> all() {
-        return Stream.of(
-                        counts(),
-                        pages(),
-                        streams(),
-                        sockets(),
-                        events(),
-                        changes(),
-                        lists(),
-                        registers(),
-                        settings(),
-                        others())
+        return Stream.of(counts(), pages(), streams(), sockets(), changes(), lists(), registers(), settings(), others())
                 .flatMap(List::stream);
     }
 
@@ -138,40 +125,9 @@ final class ReadCases {
                 plain.named("no socket's head").by("HEAD").gives(426));
     }
 
-    private static List<ApiCase> events() {
-        ApiCase page =
-                ApiCase.of("events", "GET", "/v1/events", "/v1/events?after=" + EVENTS_CURSOR + "&limit=3&with=shares");
-        ApiCase all = page.to("/v1/events");
-        return List.of(
-                page.with("Last-Event-ID", EVENTS_CURSOR).after(Givens::likedByThree),
-                all.named("all events").after(Givens::hidden).after(Givens::likedByThree),
-                all.named("a correction").after(Givens::corrected),
-                all.named("a retired replica").after(Givens::retired),
-                all.named("events of all topics")
-                        .to("/v1/events?with=comments,reactions,shares")
-                        .after(Givens::changedKinds),
-                all.named("no events"),
-                all.named("events of one of two nodes").after(Givens::sibling),
-                all.named("followed events").with("Accept", "text/event-stream").after(Givens::liked),
-                all.named("followed events, again")
-                        .with("Accept", "text/event-stream")
-                        .with("Last-Event-ID", EVENTS_CURSOR)
-                        .after(Givens::likedByThree),
-                all.named("a follower too many")
-                        .with("Accept", "text/event-stream")
-                        .on(TestNodes::withoutFollowers)
-                        .refused(503, "overloaded"),
-                page.named("a cursor that has lost its end")
-                        .to("/v1/events?after=" + EVENTS_CURSOR.substring(1))
-                        .refusedFor("after"),
-                page.named("events that are gone")
-                        .after(Givens::likedByThree)
-                        .after(Givens::trimmed)
-                        .refused(410, "events-gone"));
-    }
-
     private static List<ApiCase> changes() {
         ApiCase changes = ApiCase.of("changes", "GET", "/v1/changes", "/v1/changes?of=likes&after=0&limit=3&cell=main");
+        ApiCase followed = changes.named("followed changes").to("/v1/changes").with("Accept", "text/event-stream");
         ApiCase export = ApiCase.of(
                 "an export",
                 "GET",
@@ -180,7 +136,13 @@ final class ReadCases {
                         + new Cursor("test").encode("changes", ClusterPosition.START.toBytes()) + "&after="
                         + exportCursor(0, 0, ""));
         return List.of(
-                changes.after(Givens::hidden).after(Givens::likedByThree),
+                changes.with("Last-Event-ID", "0").after(Givens::hidden).after(Givens::likedByThree),
+                followed.after(Givens::likedByThree),
+                followed.named("followed counts").to("/v1/changes?of=counts").after(Givens::likedByThree),
+                followed.named("followed changes, again").with("Last-Event-ID", "end"),
+                followed.named("a follower too many")
+                        .on(TestNodes::withoutFollowers)
+                        .refused(503, "overloaded"),
                 changes.named("changed counts").to("/v1/changes?of=counts").after(Givens::likedByThree),
                 changes.named("all changes").to("/v1/changes?of=everything").after(Givens::everyKindOfRegister),
                 changes.named("changes at a node that is behind").to("/v1/changes?after=" + aheadCursor()),
@@ -188,8 +150,8 @@ final class ReadCases {
                         .after(Givens::likedByThree)
                         .after(Givens::trimmed)
                         .refused(410, "events-gone"),
-                changes.named("changes after a cursor of one node")
-                        .to("/v1/changes?after=" + EVENTS_CURSOR)
+                changes.named("changes after a cursor of another route")
+                        .to("/v1/changes?after=" + LIKES_CURSOR)
                         .refusedFor("after"),
                 changes.named("changes of half the users")
                         .to("/v1/changes")

@@ -25,7 +25,7 @@ class RequestTimersTest {
         timers.answered(LIKES, HttpMethod.POST, OK, 101 * MILLI);
         timers.answered(LIKES, HttpMethod.POST, SERVICE_UNAVAILABLE, MILLI);
         timers.answered(LIKES, HttpMethod.GET, OK, 70 * MILLI);
-        timers.answered("/v1/events", HttpMethod.GET, OK, 900 * MILLI);
+        timers.answered("/v1/changes", HttpMethod.GET, OK, 900 * MILLI);
 
         assertThat(timers.budgets())
                 .extracting(reading -> reading.name() + " " + reading.labels().get("outcome") + " " + reading.value())

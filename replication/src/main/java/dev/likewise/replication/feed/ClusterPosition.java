@@ -28,6 +28,12 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
     /** Before the first record of the cluster. */
     public static final ClusterPosition START = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), 0);
 
+    /** The longest number of a record, in groups of seven bits. */
+    private static final int NUMBER_BYTES_MAX = 9;
+
+    private static final int SEVEN_BITS = 0x7f;
+    private static final int MORE = 0x80;
+
     /**
      * The last record that is seen of one log.
      *
@@ -51,7 +57,7 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
     }
 
     /** The place in one log. In a closed log it is after all records. */
-    Mark mark(ReplicaId origin, int shard) {
+    public Mark mark(ReplicaId origin, int shard) {
         long hash = hash(origin);
         if (closed.contains(hash)) {
             return new Mark(Long.MAX_VALUE, (char) 0);
@@ -87,7 +93,8 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
         return !notAfter(end).equals(this);
     }
 
-    boolean isOpen(ReplicaId origin) {
+    /** Whether this position has a place in the logs of an origin. */
+    public boolean isOpen(ReplicaId origin) {
         return open.containsKey(hash(origin));
     }
 
@@ -100,11 +107,11 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
         int marks = open.values().stream().mapToInt(List::size).sum();
         ByteBuffer out = ByteBuffer.allocate(2 * Character.BYTES
                 + Long.BYTES * (1 + open.size() + closed.size())
-                + marks * (FeedPosition.NUMBER_BYTES_MAX + Character.BYTES));
+                + marks * (NUMBER_BYTES_MAX + Character.BYTES));
         out.putChar((char) open.size());
         open.forEach((origin, ofOrigin) -> {
             out.putLong(origin);
-            ofOrigin.forEach(mark -> FeedPosition.write(out, mark.seq()).putChar(mark.chain()));
+            ofOrigin.forEach(mark -> writeVarint(out, mark.seq()).putChar(mark.chain()));
         });
         out.putChar((char) closed.size());
         closed.forEach(out::putLong);
@@ -123,7 +130,7 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
                 long origin = in.getLong();
                 List<Mark> marks = new ArrayList<>();
                 while (marks.size() < shards) {
-                    marks.add(new Mark(FeedPosition.read(in), in.getChar()));
+                    marks.add(new Mark(readVarint(in), in.getChar()));
                 }
                 open.put(origin, List.copyOf(marks));
             }
@@ -135,5 +142,25 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a position that ends too soon", e);
         }
+    }
+
+    private static ByteBuffer writeVarint(ByteBuffer out, long value) {
+        long rest = value;
+        for (; rest > SEVEN_BITS; rest >>>= 7) {
+            out.put((byte) ((rest & SEVEN_BITS) | MORE));
+        }
+        return out.put((byte) rest);
+    }
+
+    private static long readVarint(ByteBuffer in) {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+            byte part = in.get();
+            value |= (long) (part & SEVEN_BITS) << shift;
+            if (part >= 0) {
+                return value;
+            }
+        }
+        throw new IllegalArgumentException("a number that does not end");
     }
 }

@@ -8,8 +8,6 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.feed.ClusterPosition.Mark;
-import dev.likewise.replication.feed.FeedEvent.Place;
-import dev.likewise.replication.feed.FeedReader.TrimmedException;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.ShardReader;
@@ -34,6 +32,12 @@ import java.util.TreeSet;
  * <p>An instance serves one request. Calls block on the disk, and throw like those of {@link ShardReader}.
  */
 public final class ClusterReader {
+    /** A page of changes ends when its records have this many bytes. */
+    private static final long PAGE_BYTES = 4 << 20;
+
+    /** About how many bytes of records are in memory at once, for all logs together. */
+    private static final int HELD_BYTES = 1 << 20;
+
     /** A page of an export ends when the bodies of its registers have this many bytes. */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
@@ -44,6 +48,8 @@ public final class ClusterReader {
     private final MemberTable members;
     private final List<ShardReader> shards;
     private final List<ShardView> durable;
+
+    /** The retired replicas whose columns all shards have derived. */
     private final SortedSet<ReplicaId> retired;
 
     /**
@@ -62,9 +68,17 @@ public final class ClusterReader {
         }
     }
 
-    /** The retired replicas whose columns all shards have derived. Counts include what is left of their taps. */
-    public SortedSet<ReplicaId> retired() {
-        return new TreeSet<>(retired);
+    /**
+     * The place of a write in its origin's log. It is the same at every node, and never changes.
+     *
+     * @param seq the number of the record, from 1
+     * @param row the index among the record's writes, from 0
+     */
+    public record Place(int shard, long seq, int row) {
+        /** The {@code event_id} of the write at this place of an origin's log. */
+        public String id(ReplicaId origin) {
+            return origin + ":" + shard + "." + seq + "." + row;
+        }
     }
 
     /**
@@ -149,29 +163,23 @@ public final class ClusterReader {
         List<Write> writes = new ArrayList<>();
         Set<Subject> subjects = new LinkedHashSet<>();
         ClusterPosition at = after;
-        try {
-            unseen.stream().filter(ShardLog::advance).forEach(byTime::add);
-            long bytes = 0;
-            while (!byTime.isEmpty()
-                    && Math.max(writes.size(), subjects.size()) < limit
-                    && bytes < FeedReader.PAGE_BYTES) {
-                ShardLog log = byTime.poll();
-                DecodedRecord record = log.record();
-                for (int row = 0; row < record.taps().size(); row++) {
-                    DecodedRecord.Tap tap = record.taps().get(row);
-                    writes.add(new Write(new Place(log.shard(), log.seq(), row), tap.key(), tap.register()));
-                    // A tap can move the column of a retired replica, which is in no record.
-                    subjects.add(tap.key().subject());
-                }
-                subjects.addAll(record.columns().keySet());
-                bytes += log.bytes();
-                at = at.after(log.stored(), log.shard(), shards.size());
-                if (log.advance()) {
-                    byTime.add(log);
-                }
+        unseen.stream().filter(ShardLog::advance).forEach(byTime::add);
+        long bytes = 0;
+        while (!byTime.isEmpty() && Math.max(writes.size(), subjects.size()) < limit && bytes < PAGE_BYTES) {
+            ShardLog log = byTime.poll();
+            DecodedRecord record = log.record();
+            for (int row = 0; row < record.taps().size(); row++) {
+                DecodedRecord.Tap tap = record.taps().get(row);
+                writes.add(new Write(new Place(log.shard(), log.seq(), row), tap.key(), tap.register()));
+                // A tap can move the column of a retired replica, which is in no record.
+                subjects.add(tap.key().subject());
             }
-        } catch (TrimmedException e) {
-            throw new GoneException(e.getMessage());
+            subjects.addAll(record.columns().keySet());
+            bytes += log.bytes();
+            at = at.after(log.stored(), log.shard(), shards.size());
+            if (log.advance()) {
+                byTime.add(log);
+            }
         }
         writes.removeIf(write -> isTakenBack(write, after));
         return new Page(writes, subjects, at, !byTime.isEmpty());
@@ -225,7 +233,7 @@ public final class ClusterReader {
                 }
             });
         }
-        unseen.forEach(log -> log.holdAtMost(FeedReader.HELD_BYTES / unseen.size()));
+        unseen.forEach(log -> log.holdAtMost(HELD_BYTES / unseen.size()));
         return unseen;
     }
 

@@ -2,7 +2,7 @@ package dev.likewise.replication.feed;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.feed.FeedReader.TrimmedException;
+import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader;
@@ -43,13 +43,13 @@ final class ShardLog {
     /**
      * Moves to the next record. Returns false at the end.
      *
-     * @throws TrimmedException if that record is trimmed
+     * @throws GoneException if that record is trimmed
      */
     boolean advance() {
         if (held.isEmpty() && readTo < end) {
             List<StoredRecord> read = store.records(origin, readTo, holdBytes);
             if (read.isEmpty()) {
-                throw new TrimmedException(shard, readTo + 1);
+                throw new GoneException("record " + (readTo + 1) + " of shard " + shard + " is not kept any more");
             }
             held.addAll(read);
             readTo = read.get(read.size() - 1).seq();

@@ -1,6 +1,5 @@
 /**
- * The change feed of one replica: the own logs of its shards, as events of likes. This package only reads, and has no
- * clock. The caller says how much of each log is durable. {@code docs/counting.md}, "Events", says how the deltas add
- * up.
+ * The change feed: the logs of all origins as writes of registers, and the exports from which a consumer starts. This
+ * package only reads, and has no clock. The caller says how much of each log is durable. See {@code docs/events.md}.
  */
 package dev.likewise.replication.feed;

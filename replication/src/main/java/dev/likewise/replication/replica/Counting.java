@@ -61,7 +61,7 @@ final class Counting {
                         key.subject(),
                         column,
                         purgedColumns.ownColumn(step, key.subject(), column).plus(by));
-                log.moved(key, column, by);
+                log.column(key.subject(), column);
                 own += by;
             }
         }
@@ -72,12 +72,13 @@ final class Counting {
     /** Writes the tombstone of a loaded key again, without its credits. Peers merge it like a tap. */
     void settle(StepState step, RegisterKey key) {
         Register settled = rules.settled(step.register(key).register(), self, step.state.clock());
-        log.rewrite(key, settled, replace(step, key, StoredRegister.of(settled, log.openSeq())));
+        replace(step, key, StoredRegister.of(settled, log.openSeq()));
+        log.tap(key, settled);
         log.sealIfFull(step);
     }
 
     /**
-     * Merges another replica's register into a loaded key. If the own column changes, logs a correction.
+     * Merges another replica's register into a loaded key. A resulting change of the own column is a correction.
      *
      * @param seq the number of the record that carried the register, in the log of its writer
      * @return whether the register has replaced the local one
@@ -86,10 +87,8 @@ final class Counting {
         if (!rules.replaces(heard, step.register(key).register())) {
             return false;
         }
-        int moved = replace(step, key, StoredRegister.of(heard, seq));
-        if (moved != 0) {
+        if (replace(step, key, StoredRegister.of(heard, seq)) != 0) {
             step.corrections++;
-            log.correction(key, moved);
         }
         log.sealIfFull(step);
         return true;
@@ -107,7 +106,7 @@ final class Counting {
     }
 
     /**
-     * Moves the own column by what an audit found missing. There is no event, because the credits have not changed.
+     * Moves the own column by what an audit found missing.
      *
      * <p>The difference may be old: each step moves column and credits by the same amount, so only a repair changes it.
      * A difference that was measured before the subject's last repair is ignored, because two audits may find the same

@@ -106,12 +106,8 @@ final class LocalTaps {
         } catch (ArithmeticException outOfRange) {
             return result(step, tap, Kind.CLOCK_REFUSED, old, old);
         }
-        int moved = counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
-        if (tap.key().isBase() || tap.drops()) {
-            log.rewrite(tap.key(), register, moved);
-        } else {
-            log.tap(tap.key(), register, moved);
-        }
+        counting.replace(step, tap.key(), StoredRegister.of(register, log.openSeq()));
+        log.tap(tap.key(), register);
         rememberFutureTap(tap, register, step.now);
         boolean same = old.weight() == register.weight() && old.kind() == register.kind();
         return result(step, tap, same ? Kind.UNCHANGED : Kind.CHANGED, old, register);

@@ -23,16 +23,14 @@ import java.util.TreeMap;
 final class OwnLog {
     private final ReplicaId self;
     private final int recordBytes;
-    private final Rules rules;
     private final HybridClock clock;
     private final Map<Subject, Set<ReplicaId>> moved = new HashMap<>();
     private LogPosition end;
     private RecordBuilder open;
 
-    OwnLog(ReplicaId self, int recordBytes, Rules rules, HybridClock clock, LogPosition end) {
+    OwnLog(ReplicaId self, int recordBytes, HybridClock clock, LogPosition end) {
         this.self = self;
         this.recordBytes = recordBytes;
-        this.rules = rules;
         this.clock = clock;
         this.end = end;
         this.open = new RecordBuilder(self);
@@ -49,43 +47,19 @@ final class OwnLog {
     }
 
     /** Adds a tap. The caller adds its receipt, and then calls {@link #sealIfFull}. */
-    void tap(RegisterKey key, Register register, int by) {
-        open.tap(key, register, rules.isEvent(by));
-    }
-
-    /** Adds a register that is no like or unlike of a user. The feed shows its change as a correction. */
-    void rewrite(RegisterKey key, Register register, int by) {
-        open.tap(key, register, false);
-        correction(key, by);
+    void tap(RegisterKey key, Register register) {
+        open.tap(key, register);
     }
 
     void receipt(Receipt receipt) {
         open.receipt(receipt);
     }
 
-    /** The own columns have moved without a tap, because another replica's register has won. */
-    void correction(RegisterKey key, int by) {
-        if (rules.isToldAsCorrection(by)) {
-            open.correction(key, by);
-        }
-    }
-
-    /** A replaced register has moved one of the own columns. */
-    void moved(RegisterKey key, ReplicaId column, int by) {
-        remember(key.subject(), column);
-        if (column.kind() != 0 && rules.isToldByKind(by)) {
-            open.kindChange(key, column.kind(), by);
-        }
-    }
-
-    /** One of the own columns has changed without a register. The caller then calls {@link #sealIfFull}. */
+    /** One of the own columns has changed, so the open record must carry it. The caller then calls {@link #sealIfFull}. */
     void column(Subject subject, ReplicaId column) {
-        open.reserveColumn(subject);
-        remember(subject, column);
-    }
-
-    private void remember(Subject subject, ReplicaId column) {
-        moved.computeIfAbsent(subject, first -> new HashSet<>()).add(column);
+        if (moved.computeIfAbsent(subject, first -> new HashSet<>()).add(column)) {
+            open.reserveColumn(subject, column.kind());
+        }
     }
 
     void sealIfFull(StepState step) {
@@ -96,7 +70,7 @@ final class OwnLog {
 
     /** Ends the open record, unless it is empty, and adds it to the step's commit. */
     void seal(StepState step) {
-        if (open.isEmpty() && moved.isEmpty()) {
+        if (open.isEmpty()) {
             return;
         }
         Map<Subject, PnVector> columns = new TreeMap<>();

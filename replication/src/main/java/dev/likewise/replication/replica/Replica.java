@@ -109,8 +109,7 @@ public final class Replica implements Stepper {
         foundingGraceMillis = settings.relayGraceMillis();
         pieceRows = settings.snapshots().chunkRows();
         clock = new HybridClock(settings.maxClockDriftMicros(), state.clock());
-        log = new OwnLog(
-                self, settings.recordBytes(), rules, clock, state.applied().of(self));
+        log = new OwnLog(self, settings.recordBytes(), clock, state.applied().of(self));
         rollbacks = new RollbackDetector(self, rules, store, log.end());
         rollbacks.members(members);
         forks = new ForkDetector(self, rules, store, state);

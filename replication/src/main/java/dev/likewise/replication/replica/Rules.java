@@ -44,21 +44,6 @@ class Rules {
         return sum;
     }
 
-    /** Whether a tap that changed the own column by this much is an event. A repeated tap is not. */
-    boolean isEvent(int moved) {
-        return moved != 0;
-    }
-
-    /** Whether the own log lists this change of a column whose kind is not 0. */
-    boolean isToldByKind(int moved) {
-        return moved != 0;
-    }
-
-    /** Whether the own log lists this change of the own column as a correction. */
-    boolean isToldAsCorrection(int moved) {
-        return moved != 0;
-    }
-
     // Registers, records and columns of others
 
     /** Whether a register from another replica replaces the one held. */

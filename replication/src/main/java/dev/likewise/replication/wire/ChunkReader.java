@@ -1,7 +1,5 @@
 package dev.likewise.replication.wire;
 
-import static dev.likewise.replication.wire.Columnar.ABSENT;
-import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
 import static dev.likewise.replication.wire.Columnar.cell;
 import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
@@ -30,8 +28,6 @@ import java.util.TreeMap;
 
 /** Reads a chunk of a snapshot and refuses what {@link ChunkBuilder} could not have written. */
 public final class ChunkReader {
-    private static final int FLAGS = ABSENT | EXPLICIT_CREDITS | Columnar.BODY;
-
     private final SnapshotChunk chunk;
     private final List<Subject> subjects;
     private final List<ReplicaId> replicas;
@@ -110,7 +106,7 @@ public final class ChunkReader {
             NavigableMap<Integer, HybridTimestamp> since,
             Queue<Body> bodies) {
         int flags = cell(chunk.getEdgeFlagsList(), i);
-        require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
+        require((flags & ~Columnar.FLAGS) == 0, "unknown register flags; update this node");
         ReplicaId replica = replicas.get(cell(chunk.getEdgeReplicasList(), i));
         require(replica.kind() == 0, "a stamp that names a column");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(chunk.getEdgeCountersList(), i));

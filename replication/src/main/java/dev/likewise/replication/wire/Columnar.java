@@ -24,18 +24,17 @@ final class Columnar {
     /** Flag of a row: the register is a tombstone. */
     static final int ABSENT = 1;
 
-    /** Flag of a row, in records only: the tap did not change presence. */
-    static final int REFRESH = 2;
-
     /** Flag of a row: its credits are listed. Without it a like has +1 of its writer, and a tombstone has none. */
-    static final int EXPLICIT_CREDITS = 4;
+    static final int EXPLICIT_CREDITS = 2;
 
     /** Flag of a row: the next of the listed bodies belongs to it. */
-    static final int BODY = 8;
+    static final int BODY = 4;
+
+    /** All flags that a row may have. */
+    static final int FLAGS = ABSENT | EXPLICIT_CREDITS | BODY;
 
     private Columnar() {}
 
-    /** The flags that records and chunks share. */
     static int flags(Register register) {
         Credits credits = register.credits();
         boolean plain = register.present() ? credits.isOnly(register.stamp().replica()) : credits.isEmpty();

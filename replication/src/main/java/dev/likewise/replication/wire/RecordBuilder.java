@@ -1,7 +1,6 @@
 package dev.likewise.replication.wire;
 
 import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
-import static dev.likewise.replication.wire.Columnar.REFRESH;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.likewise.crdt.Credits;
@@ -23,16 +22,13 @@ import java.util.Map;
 
 /** Collects the content of one log record and encodes it once. {@code record.proto} describes the format. */
 public final class RecordBuilder {
-    /** The format of a record without kinds and bodies. Nodes of all versions read it. */
+    /** The version of the format. Readers refuse any other. */
     static final int VERSION = 1;
-
-    /** The format of a record with kinds or bodies. An older node would count it wrongly, so it must refuse it. */
-    static final int VERSION_WITH_KINDS = 2;
 
     /** The most replicas with credits in one register. Taps and records that exceed it are refused. */
     public static final int CREDITS_MAX = 256;
 
-    /** No tap with its receipt, and no correction, makes {@link #bytes} grow by more than this. */
+    /** No tap with its receipt and its columns makes {@link #bytes} grow by more than this. */
     public static final int ROW_BYTES_MAX = 1 << 16;
 
     // Upper bounds for each part without its texts: tags, lengths, and all numbers at their longest.
@@ -54,7 +50,7 @@ public final class RecordBuilder {
     }
 
     /** Adds a tap that the origin took; the stamp's replica is the origin. */
-    public void tap(RegisterKey key, Register register, boolean changed) {
+    public void tap(RegisterKey key, Register register) {
         int flags = Columnar.flags(register);
         long micros = register.stamp().time().micros();
         if ((flags & EXPLICIT_CREDITS) != 0) {
@@ -74,7 +70,7 @@ public final class RecordBuilder {
         record.addEdgeSubjects(indexOf(key.subject()));
         record.addEdgeMicros(micros - previous.time().micros());
         record.addEdgeCounters(register.stamp().time().counter());
-        record.addEdgeFlags(flags | (changed ? 0 : REFRESH));
+        record.addEdgeFlags(flags);
         previous = register.stamp();
         bytes += utf8Length(key.member()) + ROW_BYTES;
     }
@@ -106,28 +102,11 @@ public final class RecordBuilder {
         bytes += built.getSerializedSize() + ROW_BYTES;
     }
 
-    /** Adds a correction: a change of the origin's column without a tap. */
-    public void correction(RegisterKey key, int delta) {
-        record.addCorrectionMembers(key.member());
-        record.addCorrectionSubjects(indexOf(key.subject()));
-        record.addCorrectionDeltas(delta);
-        bytes += utf8Length(key.member()) + ROW_BYTES;
-    }
-
-    /** Adds a change of the origin's credit for a kind other than 0. */
-    public void kindChange(RegisterKey key, int kind, int delta) {
-        record.addKindMembers(key.member());
-        record.addKindSubjects(indexOf(key.subject()));
-        record.addKindKinds(kind);
-        record.addKindDeltas(delta);
-        // The kind's column comes with the seal.
-        bytes += utf8Length(key.member()) + ROW_BYTES + SUBJECT_BYTES;
-    }
-
-    /** Counts the bytes of a column that comes with the seal, and that no row has moved. */
-    public void reserveColumn(Subject subject) {
+    /** Reserves room for a column that will be passed to {@link #seal}. Call it once for each column of a record. */
+    public void reserveColumn(Subject subject, int kind) {
         indexOf(subject);
-        bytes += SUBJECT_BYTES;
+        // The room for a subject includes its column of kind 0.
+        bytes += kind == 0 ? 0 : SUBJECT_BYTES;
     }
 
     /** Whether there is nothing to seal. */
@@ -162,10 +141,6 @@ public final class RecordBuilder {
             record.addSubjectRelations(subject.relation() - 1);
         });
         dropZeroColumns();
-        if (record.getColumnKindsCount() + record.getKindKindsCount() + record.getBodyRanksCount() > 0
-                || replicas.keySet().stream().anyMatch(column -> column.kind() != 0)) {
-            record.setVersion(VERSION_WITH_KINDS);
-        }
         return chained(seq, previousChain, record.build());
     }
 
@@ -195,9 +170,6 @@ public final class RecordBuilder {
         }
         if (Columnar.allZero(record.getColumnKindsList())) {
             record.clearColumnKinds();
-        }
-        if (Columnar.allZero(record.getCorrectionSubjectsList())) {
-            record.clearCorrectionSubjects();
         }
     }
 

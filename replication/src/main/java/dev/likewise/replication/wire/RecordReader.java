@@ -1,8 +1,5 @@
 package dev.likewise.replication.wire;
 
-import static dev.likewise.replication.wire.Columnar.ABSENT;
-import static dev.likewise.replication.wire.Columnar.EXPLICIT_CREDITS;
-import static dev.likewise.replication.wire.Columnar.REFRESH;
 import static dev.likewise.replication.wire.Columnar.cell;
 import static dev.likewise.replication.wire.Columnar.require;
 import static dev.likewise.replication.wire.Columnar.requireLength;
@@ -32,8 +29,6 @@ import java.util.TreeMap;
 
 /** Reads one log record and refuses what {@link RecordBuilder} could not have written. */
 public final class RecordReader {
-    private static final int FLAGS = ABSENT | REFRESH | EXPLICIT_CREDITS | Columnar.BODY;
-
     private final ReplicaId origin;
     private final LogRecord record;
     private List<Subject> subjects = List.of();
@@ -59,19 +54,13 @@ public final class RecordReader {
     }
 
     private DecodedRecord decode() {
-        if (record.getVersion() != RecordBuilder.VERSION && record.getVersion() != RecordBuilder.VERSION_WITH_KINDS) {
-            throw new IllegalArgumentException("record of version " + record.getVersion() + " (expected: up to "
-                    + RecordBuilder.VERSION_WITH_KINDS + "); update this node");
+        if (record.getVersion() != RecordBuilder.VERSION) {
+            throw new IllegalArgumentException("record of version " + record.getVersion() + " (expected: "
+                    + RecordBuilder.VERSION + "); update this node");
         }
         subjects = Columnar.subjects(record.getSubjectIdsList(), record.getSubjectRelationsList());
         List<DecodedRecord.Tap> taps = readTaps();
-        return new DecodedRecord(
-                new HybridTimestamp(record.getCommittedAt()),
-                taps,
-                readColumns(),
-                readCorrections(),
-                readReceipts(taps),
-                readKindChanges());
+        return new DecodedRecord(new HybridTimestamp(record.getCommittedAt()), taps, readColumns(), readReceipts(taps));
     }
 
     private List<Receipt> readReceipts(List<DecodedRecord.Tap> taps) {
@@ -117,11 +106,12 @@ public final class RecordReader {
             Map<Integer, HybridTimestamp> since,
             Queue<Body> bodies) {
         int flags = cell(record.getEdgeFlagsList(), i);
-        require((flags & ~FLAGS) == 0, "unknown register flags; update this node");
+        require((flags & ~Columnar.FLAGS) == 0, "unknown register flags; update this node");
         HybridTimestamp time = HybridTimestamp.of(micros, cell(record.getEdgeCountersList(), i));
-        RegisterKey key = key(record.getEdgeMembers(i), record.getEdgeSubjectsList(), i);
+        RegisterKey key = new RegisterKey(
+                subjects.get(cell(record.getEdgeSubjectsList(), i)), Ids.check("member", record.getEdgeMembers(i)));
         Register register = Columnar.register(key, i, flags, new Stamp(time, origin), explicit, since, bodies);
-        return new DecodedRecord.Tap(key, register, (flags & REFRESH) == 0);
+        return new DecodedRecord.Tap(key, register);
     }
 
     private NavigableMap<Integer, Credits> readCredits() {
@@ -149,65 +139,18 @@ public final class RecordReader {
         return columns;
     }
 
-    private List<DecodedRecord.Correction> readCorrections() {
-        int n = record.getCorrectionMembersCount();
-        requireLength("correction_subjects", record.getCorrectionSubjectsCount(), n, true);
-        requireLength("correction_deltas", record.getCorrectionDeltasCount(), n, false);
-        List<DecodedRecord.Correction> corrections = new ArrayList<>(n);
-        for (int i = 0; i < n; i++) {
-            require(record.getCorrectionDeltas(i) != 0, "a correction by zero");
-            corrections.add(new DecodedRecord.Correction(
-                    key(record.getCorrectionMembers(i), record.getCorrectionSubjectsList(), i),
-                    record.getCorrectionDeltas(i)));
-        }
-        return corrections;
-    }
-
-    private List<DecodedRecord.KindChange> readKindChanges() {
-        int n = record.getKindMembersCount();
-        requireLength("kind_subjects", record.getKindSubjectsCount(), n, false);
-        requireLength("kind_kinds", record.getKindKindsCount(), n, false);
-        requireLength("kind_deltas", record.getKindDeltasCount(), n, false);
-        List<DecodedRecord.KindChange> changes = new ArrayList<>(n);
-        for (int i = 0; i < n; i++) {
-            int kind = record.getKindKinds(i);
-            require(kind > 0 && kind < Register.KINDS, "a kind out of range");
-            require(record.getKindDeltas(i) != 0, "a kind that changes by zero");
-            changes.add(new DecodedRecord.KindChange(
-                    key(record.getKindMembers(i), record.getKindSubjectsList(), i), kind, record.getKindDeltas(i)));
-        }
-        return changes;
-    }
-
-    private RegisterKey key(String member, List<Integer> subjectColumn, int i) {
-        return new RegisterKey(subjects.get(cell(subjectColumn, i)), Ids.check("member", member));
-    }
-
     /**
      * A decoded log record.
      *
      * @param committedAt the origin's clock when it made the record
      * @param taps the origin's taps, in order
      * @param columns the origin's changed columns, with their values after the record
-     * @param corrections the changes of these columns that remote registers caused
      * @param receipts the answers to taps with an idempotency key, for the origin's siblings
-     * @param kindChanges the changes of the columns whose kind is not 0, whatever caused them
      */
     public record DecodedRecord(
-            HybridTimestamp committedAt,
-            List<Tap> taps,
-            Map<Subject, PnVector> columns,
-            List<Correction> corrections,
-            List<Receipt> receipts,
-            List<KindChange> kindChanges) {
+            HybridTimestamp committedAt, List<Tap> taps, Map<Subject, PnVector> columns, List<Receipt> receipts) {
 
-        /** One tap. {@code changed} says whether it changed the presence at its origin. */
-        public record Tap(RegisterKey key, Register register, boolean changed) {}
-
-        /** A remote register has changed the origin's credit for a key by {@code delta}, which is never 0. */
-        public record Correction(RegisterKey key, int delta) {}
-
-        /** The origin's credit for one kind of a key has changed by {@code delta}. Neither number is 0. */
-        public record KindChange(RegisterKey key, int kind, int delta) {}
+        /** One write of a register. */
+        public record Tap(RegisterKey key, Register register) {}
     }
 }

@@ -55,7 +55,7 @@ public final class RecordScan {
         }
     }
 
-    /** Reads a list of numbers. All versions of the builder write such lists packed. */
+    /** Reads a list of numbers. The builder writes such lists packed. */
     private static void readCells(CodedInputStream in, List<Integer> cells) throws IOException {
         int outer = in.pushLimit(in.readRawVarint32());
         while (!in.isAtEnd()) {

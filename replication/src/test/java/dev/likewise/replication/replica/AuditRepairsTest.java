@@ -35,7 +35,7 @@ class AuditRepairsTest {
     }
 
     @Test
-    void ownColumnMovesByWhatIsMissingInARecordWithoutEvents() {
+    void ownColumnMovesByWhatIsMissingInARecordWithoutTaps() {
         long end = drifted();
         Outcome outcome = a.step(Steps.at(2), new Input.Repair(POST, -2, end));
 
@@ -45,7 +45,6 @@ class AuditRepairsTest {
         assertThat(a.applied(a.id)).isEqualTo(end + 1);
         assertThat(lastRecord().columns()).isEqualTo(Map.of(POST, PnVector.of(a.id, new PnCounter(4, 2))));
         assertThat(lastRecord().taps()).isEmpty();
-        assertThat(lastRecord().corrections()).isEmpty();
     }
 
     @Test
@@ -175,7 +174,6 @@ class AuditRepairsTest {
 
         a.audit();
         assertThat(lastRecord().columns().get(POST).size()).isEqualTo(2);
-        assertThat(lastRecord().kindChanges()).isEmpty();
     }
 
     @Test

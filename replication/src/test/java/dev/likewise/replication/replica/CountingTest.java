@@ -25,8 +25,7 @@ class CountingTest {
     private static final Subject POST = KEY.subject();
 
     private final StepState step = Steps.begin(TestReplica.of("a"), Steps.at(1));
-    private final OwnLog log =
-            new OwnLog(A, 1 << 18, new Rules(), new HybridClock(0, HybridTimestamp.ZERO), LogPosition.START);
+    private final OwnLog log = new OwnLog(A, 1 << 18, new HybridClock(0, HybridTimestamp.ZERO), LogPosition.START);
     private final Counting counting = new Counting(
             A,
             new Rules(),

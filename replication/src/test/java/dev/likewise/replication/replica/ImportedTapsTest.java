@@ -9,7 +9,6 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.replication.feed.FeedEvent;
 import dev.likewise.replication.replica.Outcome.TapResult.Kind;
 import dev.likewise.replication.replica.ReplicaSettings.SnapshotSettings;
 import dev.likewise.replication.store.StoredRecord;
@@ -91,7 +90,7 @@ class ImportedTapsTest {
     }
 
     @Test
-    void aNewerBaseCountReplacesTheOldOneAndTheFeedHasTheDifference() {
+    void aNewerBaseCountReplacesTheOldOneAndTheColumnMovesByTheDifference() {
         imported(A, BASE, 5_000, LONG_AGO);
         forgetful.settle();
 
@@ -102,9 +101,8 @@ class ImportedTapsTest {
                 .get(0);
         forgetful.settle();
 
-        assertThat(FeedEvent.allOf(0, record, RecordReader.read(record)))
-                .extracting(FeedEvent::delta)
-                .containsExactly(-800);
+        assertThat(RecordReader.read(record).columns().get(BASE.subject()).raw())
+                .isEqualTo(-800);
         assertThat(cluster.get(A).columns("p").raw()).isEqualTo(4_200);
     }
 

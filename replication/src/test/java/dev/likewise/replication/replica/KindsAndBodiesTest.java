@@ -61,16 +61,14 @@ class KindsAndBodiesTest {
     }
 
     @Test
-    void aChangeOfTheKindIsOneRecordWithBothColumnsAndNoNewLike() {
+    void aChangeOfTheKindIsOneRecordWithBothColumns() {
         cluster.step(A, Steps.react("p", "u", 1));
 
         assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(TapResult.Kind.CHANGED);
 
         DecodedRecord record = RecordReader.read(Steps.log(a, A).get(1));
         RegisterKey key = RegisterKey.like("p", "u");
-        assertThat(record.taps()).extracting(DecodedRecord.Tap::changed).containsExactly(false);
-        assertThat(record.kindChanges())
-                .containsExactly(new DecodedRecord.KindChange(key, 1, -1), new DecodedRecord.KindChange(key, 2, 1));
+        assertThat(record.taps()).extracting(DecodedRecord.Tap::key).containsExactly(key);
         assertThat(record.columns().get(POST))
                 .isEqualTo(PnVector.of(A.forKind(1), new PnCounter(1, 1)).with(A.forKind(2), new PnCounter(1, 0)));
         assertThat(kind(cluster.step(A, Steps.react("p", "u", 2)))).isEqualTo(TapResult.Kind.UNCHANGED);

@@ -86,12 +86,12 @@ class OwnLogTest {
     }
 
     @Test
-    void refreshIsNoEventAndMovesNoColumn() {
+    void refreshMovesNoColumn() {
         TestReplica a = replica("a", 1);
         a.step(Steps.at(1), Steps.like("p", "u"), Steps.like("p", "u"));
         DecodedRecord refresh = decoded(a).get(1);
         assertThat(refresh.columns()).isEmpty();
-        assertThat(refresh.taps().get(0).changed()).isFalse();
+        assertThat(refresh.taps()).hasSize(1);
     }
 
     @Test
@@ -103,10 +103,7 @@ class OwnLogTest {
         a.step(Steps.at(3), Steps.unlike("p", "u"), Steps.unlike("p", "v"));
         b.step(Steps.at(4), Steps.records(a.id, Steps.log(a, a.id)));
         List<DecodedRecord> log = decoded(b);
-        assertThat(log.subList(2, 4))
-                .flatExtracting(DecodedRecord::corrections)
-                .extracting(DecodedRecord.Correction::delta)
-                .containsExactly(-1, -1);
+        assertThat(log.subList(2, 4)).flatExtracting(DecodedRecord::taps).isEmpty();
         assertThat(log.get(2).columns()).isEqualTo(Map.of(POST, PnVector.of(b.id, new PnCounter(2, 1))));
         assertThat(log.get(3).columns()).isEqualTo(Map.of(POST, PnVector.of(b.id, new PnCounter(2, 2))));
         b.audit();

@@ -122,7 +122,7 @@ class RemoteRecordsTest {
                 .addEdgeMembers("unsound")
                 .addEdgeMicros(1)
                 .addEdgeFlags(0)
-                .addEdgeFlags(5)
+                .addEdgeFlags(3)
                 .addCreditEdges(1)
                 .addCreditReplicas(0)
                 .addCreditAmounts(7)

@@ -67,7 +67,7 @@ final class Steps {
     /** A record of one register, the first of its origin's log. */
     static StoredRecord first(ReplicaId origin, RegisterKey key, Register register, PnCounter column) {
         RecordBuilder builder = new RecordBuilder(origin);
-        builder.tap(key, register, true);
+        builder.tap(key, register);
         return builder.seal(
                 1,
                 0,

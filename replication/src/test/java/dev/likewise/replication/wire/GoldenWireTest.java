@@ -123,14 +123,10 @@ class GoldenWireTest {
     private static Map<String, StoredRecord> records() {
         Map<String, StoredRecord> records = recordsOfLikes();
         RecordBuilder kinds = new RecordBuilder(A);
-        kinds.tap(KEY, register(5, true, Credits.of(B, 1).plus(A, -1).plus(A.forKind(31), 1)), false);
-        kinds.kindChange(KEY, 31, 1);
-        kinds.tap(COMMENT, comment(), true);
-        kinds.kindChange(COMMENT, 1, 1);
-        kinds.tap(new RegisterKey(COMMENT.subject(), "gone"), finalTombstone(), false);
-        records.put(
-                "version 2: a changed reaction, a comment, a final tombstone",
-                kinds.seal(4, 3, time(7), columnsOfKinds()));
+        kinds.tap(KEY, register(5, true, Credits.of(B, 1).plus(A, -1).plus(A.forKind(31), 1)));
+        kinds.tap(COMMENT, comment());
+        kinds.tap(new RegisterKey(COMMENT.subject(), "gone"), finalTombstone());
+        records.put("a changed reaction, a comment, a final tombstone", kinds.seal(4, 3, time(7), columnsOfKinds()));
         return records;
     }
 
@@ -156,19 +152,18 @@ class GoldenWireTest {
     private static Map<String, StoredRecord> recordsOfLikes() {
         Map<String, StoredRecord> records = new LinkedHashMap<>();
         RecordBuilder like = new RecordBuilder(A);
-        like.tap(KEY, register(0, true, Credits.of(A, 1)), true);
+        like.tap(KEY, register(0, true, Credits.of(A, 1)));
         records.put("one like", like.seal(1, 0, time(0), columns(KEY.subject(), 1, 0)));
 
         RecordBuilder refresh = new RecordBuilder(A);
-        refresh.tap(KEY, register(1, true, Credits.of(A, 1)), false);
-        refresh.tap(KEY, register(2, false, Credits.NONE), true);
+        refresh.tap(KEY, register(1, true, Credits.of(A, 1)));
+        refresh.tap(KEY, register(2, false, Credits.NONE));
         records.put("a refresh, then an unlike", refresh.seal(2, 7, time(2), columns(KEY.subject(), 1, 1)));
 
         RecordBuilder credited = new RecordBuilder(A);
-        credited.tap(KEY, register(3, false, Credits.of(B, 1).plus(A, -1)), true);
-        credited.tap(RegisterKey.like("päöst 👍", "ユーザー"), register(-5, true, Credits.of(A, 1)), true);
-        credited.tap(new RegisterKey(new Subject(7, "post"), "user"), register(4, true, Credits.of(A, 1)), true);
-        credited.correction(new RegisterKey(new Subject(255, "other"), "u2"), -65);
+        credited.tap(KEY, register(3, false, Credits.of(B, 1).plus(A, -1)));
+        credited.tap(RegisterKey.like("päöst 👍", "ユーザー"), register(-5, true, Credits.of(A, 1)));
+        credited.tap(new RegisterKey(new Subject(7, "post"), "user"), register(4, true, Credits.of(A, 1)));
         records.put(
                 "credits, other alphabets and relations, a correction",
                 credited.seal(3, -1, time(4), columns(new Subject(255, "other"), 300, 70_000)));
@@ -200,19 +195,12 @@ class GoldenWireTest {
                                 tap.register().body().isNone()
                                         ? ""
                                         : " with " + tap.register().body())
-                        .append(tap.changed() ? "\n" : " refresh\n"));
+                        .append('\n'));
         read.columns()
                 .forEach((subject, owned) -> owned.forEach((id, column) -> text.append("  column ")
                         .append(subject.relation() + ":" + subject.id())
                         .append(id.kind() == 0 ? "" : " of kind " + id.kind())
                         .append(" +" + column.positive() + " -" + column.negative() + "\n")));
-        read.kindChanges()
-                .forEach(change -> text.append(
-                        "  kind " + change.kind() + " of " + describe(change.key()) + " by " + change.delta() + "\n"));
-        read.corrections()
-                .forEach(correction -> text.append("  correction ")
-                        .append(describe(correction.key()))
-                        .append(" by " + correction.delta() + "\n"));
         return text.toString();
     }
 
@@ -303,7 +291,7 @@ class GoldenWireTest {
         TapOutcome outcome = new TapOutcome(TapOutcome.Kind.UNCHANGED, true, like.stamp(), 7);
         Receipt receipt = new Receipt("user", new Receipt.ReceiptKey(1, 2), 3, outcome);
         RecordBuilder keyed = new RecordBuilder(A);
-        keyed.tap(KEY, like, false);
+        keyed.tap(KEY, like);
         keyed.receipt(receipt);
         frames.put(
                 "a record with a receipt",

@@ -97,7 +97,7 @@ class HostileRecordsTest {
 
     private static List<Case> cases() {
         return List.of(
-                new Case("a later version", like().setVersion(3)),
+                new Case("a later version", like().setVersion(RecordBuilder.VERSION + 1)),
                 new Case("no version", like().setVersion(0)),
                 new Case("a negative time", like().setCommittedAt(-1)),
                 new Case("an empty member", like().setEdgeMembers(0, "")),
@@ -113,10 +113,10 @@ class HostileRecordsTest {
                 new Case("microseconds that pass the largest number", overflowing()),
                 new Case("a counter beyond the largest", like().addEdgeCounters(2048)),
                 new Case("a negative counter", like().addEdgeCounters(-1)),
-                new Case("a flag that is not known", like().addEdgeFlags(16)),
+                new Case("a flag that is not known", like().addEdgeFlags(Columnar.FLAGS + 1)),
                 new Case("negative flags", like().addEdgeFlags(-1)),
                 new Case("more flags than edges", like().addEdgeFlags(0).addEdgeFlags(0)),
-                new Case("credits that are missing", like().addEdgeFlags(4)),
+                new Case("credits that are missing", like().addEdgeFlags(Columnar.EXPLICIT_CREDITS)),
                 new Case("credits of a present edge that add up to two", credited(1, 0, 2)),
                 new Case("credits of an edge that is not there", credited(0, 1, 1)),
                 new Case("credits of an edge that carries none", credited(0, 0, 1)),
@@ -158,15 +158,7 @@ class HostileRecordsTest {
                                 .addCreditAmounts(-1)),
                 new Case("a credit of a kind beyond the largest", like().addReplicas("b/n/1#32")),
                 new Case("a column of a kind beyond the largest", column(1, 0).addColumnKinds(32)),
-                new Case("a column of a negative kind", column(1, 0).addColumnKinds(-1)),
-                new Case("a change of kind 0", kindChange(0, 1)),
-                new Case("a change of a kind beyond the largest", kindChange(32, 1)),
-                new Case("a kind that changes by zero", kindChange(1, 0)),
-                new Case(
-                        "a change of a kind without its subject",
-                        kindChange(1, 1).clearKindSubjects()),
-                new Case("a correction by zero", corrected(0)),
-                new Case("a correction without a delta", like().addCorrectionMembers("u")));
+                new Case("a column of a negative kind", column(1, 0).addColumnKinds(-1)));
     }
 
     private static LogRecord.Builder like() {
@@ -179,10 +171,6 @@ class HostileRecordsTest {
 
     private static LogRecord.Builder withBody(long rank, int bytes) {
         return like().addEdgeFlags(Columnar.BODY).addBodyRanks(rank).addBodyBytes(ByteString.copyFrom(new byte[bytes]));
-    }
-
-    private static LogRecord.Builder kindChange(int kind, int delta) {
-        return like().addKindMembers("u").addKindSubjects(0).addKindKinds(kind).addKindDeltas(delta);
     }
 
     private static LogRecord.Builder overflowing() {
@@ -223,10 +211,6 @@ class HostileRecordsTest {
                 .addColumnNegatives(0);
     }
 
-    private static LogRecord.Builder corrected(int delta) {
-        return like().addCorrectionMembers("u").addCorrectionDeltas(delta);
-    }
-
     @Test
     void theSoundOnesAmongThemAreRead() {
         assertThatCode(() -> {
@@ -234,9 +218,7 @@ class HostileRecordsTest {
                     read(credited(1, 0, 1));
                     read(crowded(RecordBuilder.CREDITS_MAX));
                     read(column(Long.MAX_VALUE, Long.MAX_VALUE));
-                    read(corrected(Integer.MIN_VALUE));
                     read(withBody(Body.FINAL, Body.BYTES_MAX));
-                    read(kindChange(31, -1));
                     read(column(1, 0).addColumnKinds(31));
                 })
                 .doesNotThrowAnyException();

@@ -28,26 +28,18 @@ final class RandomRecords {
         List<RegisterKey> keys = Values.EDGE_KEY.list(1, random.coin() ? 3 : 40).draw(random);
         List<DecodedRecord.Tap> taps = new ArrayList<>();
         for (int n = random.below(30); n > 0; n--) {
-            taps.add(new DecodedRecord.Tap(random.pick(keys), register(origin, random), random.coin()));
-        }
-        List<DecodedRecord.Correction> corrections = new ArrayList<>();
-        for (int n = random.below(10); n > 0; n--) {
-            int delta = random.chance(90) ? random.between(1, 2) : random.between(1, Integer.MAX_VALUE);
-            corrections.add(new DecodedRecord.Correction(random.pick(keys), random.coin() ? delta : -delta));
+            taps.add(new DecodedRecord.Tap(random.pick(keys), register(origin, random)));
         }
         NavigableMap<Subject, PnVector> columns = new TreeMap<>();
         random.some(keys).forEach(key -> columns.put(key.subject(), PnVector.of(origin, Values.COLUMN.draw(random))));
-        List<DecodedRecord.KindChange> kindChanges = new ArrayList<>();
         for (int n = random.coin() ? 0 : random.below(10); n > 0; n--) {
             RegisterKey key = random.pick(keys);
             int kind = random.pick(Values.KINDS);
-            kindChanges.add(new DecodedRecord.KindChange(key, kind, random.pick(List.of(1, -1, Integer.MIN_VALUE))));
             columns.merge(
                     key.subject(), PnVector.of(origin.forKind(kind), Values.COLUMN.draw(random)), PnVector::merge);
         }
         columns.values().removeIf(PnVector::isEmpty);
-        DecodedRecord content =
-                new DecodedRecord(Values.TIME.draw(random), taps, columns, corrections, List.of(), kindChanges);
+        DecodedRecord content = new DecodedRecord(Values.TIME.draw(random), taps, columns, List.of());
         return sealed(origin, content, Math.max(1, Values.NATURAL.draw(random)), random.anyLong());
     }
 
@@ -59,9 +51,9 @@ final class RandomRecords {
 
     static RecordBuilder builder(ReplicaId origin, DecodedRecord content) {
         RecordBuilder builder = new RecordBuilder(origin);
-        content.taps().forEach(tap -> builder.tap(tap.key(), tap.register(), tap.changed()));
-        content.corrections().forEach(correction -> builder.correction(correction.key(), correction.delta()));
-        content.kindChanges().forEach(change -> builder.kindChange(change.key(), change.kind(), change.delta()));
+        content.taps().forEach(tap -> builder.tap(tap.key(), tap.register()));
+        content.columns()
+                .forEach((subject, owned) -> owned.forEach((id, column) -> builder.reserveColumn(subject, id.kind())));
         return builder;
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.UnknownFieldSet;
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Credits;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnCounter;
@@ -63,21 +62,23 @@ class RecordRoundTripTest {
     void severalTapsOnOneKeyStandInTheirOrder() {
         RegisterKey key = RegisterKey.like("p", "u");
         RecordBuilder builder = new RecordBuilder(A);
-        builder.tap(key, register(1, true, Credits.of(A, 1)), true);
-        builder.tap(key, register(2, true, Credits.of(A, 1)), false);
-        builder.tap(key, register(3, false, Credits.NONE), true);
+        builder.tap(key, register(1, true, Credits.of(A, 1)));
+        builder.tap(key, register(2, true, Credits.of(A, 1)));
+        builder.tap(key, register(3, false, Credits.NONE));
         DecodedRecord read = RecordReader.read(builder.seal(1, 0, HybridTimestamp.ofMicros(3), Map.of()));
 
         assertThat(read.taps())
-                .extracting(tap -> tap.register().present(), DecodedRecord.Tap::changed)
-                .containsExactly(tuple(true, true), tuple(true, false), tuple(false, true));
+                .extracting(
+                        tap -> tap.register().present(),
+                        tap -> tap.register().stamp().time().micros())
+                .containsExactly(tuple(true, 1L), tuple(true, 2L), tuple(false, 3L));
     }
 
     @Test
     void lateTapMayBeBeforeTheOneBeforeIt() {
         RecordBuilder builder = new RecordBuilder(A);
-        builder.tap(RegisterKey.like("p", "u"), register(HybridTimestamp.MAX_MICROS, true, Credits.of(A, 1)), true);
-        builder.tap(RegisterKey.like("p", "v"), register(0, true, Credits.of(A, 1)), true);
+        builder.tap(RegisterKey.like("p", "u"), register(HybridTimestamp.MAX_MICROS, true, Credits.of(A, 1)));
+        builder.tap(RegisterKey.like("p", "v"), register(0, true, Credits.of(A, 1)));
         DecodedRecord read = RecordReader.read(builder.seal(1, 0, HybridTimestamp.ZERO, Map.of()));
 
         assertThat(read.taps())
@@ -89,13 +90,11 @@ class RecordRoundTripTest {
     void oneIdInSeveralRelationsIsSeveralSubjects() {
         RecordBuilder builder = new RecordBuilder(A);
         List<Subject> subjects = List.of(new Subject(1, "x"), new Subject(2, "x"), new Subject(255, "x"));
-        subjects.forEach(subject -> builder.correction(new RegisterKey(subject, "m"), 1));
+        subjects.forEach(subject -> builder.tap(new RegisterKey(subject, "m"), register(1, true, Credits.of(A, 1))));
         DecodedRecord read = RecordReader.read(builder.seal(
                 1, 0, HybridTimestamp.ZERO, Map.of(subjects.get(1), PnVector.of(A, new PnCounter(1, 2)))));
 
-        assertThat(read.corrections())
-                .extracting(correction -> correction.key().subject())
-                .isEqualTo(subjects);
+        assertThat(read.taps()).extracting(tap -> tap.key().subject()).isEqualTo(subjects);
         assertThat(read.columns()).containsOnly(Map.entry(subjects.get(1), PnVector.of(A, new PnCounter(1, 2))));
     }
 
@@ -129,25 +128,6 @@ class RecordRoundTripTest {
         assertThat(Chain.next(0, relayed, Long.BYTES)).isEqualTo(stored.chain());
         assertThat(RecordReader.read(new StoredRecord(A, 1, relayed)).taps()).hasSize(1);
         assertThat(Arrays.copyOfRange(relayed, Long.BYTES, relayed.length)).isEqualTo(body);
-    }
-
-    /** A node of an older version must read all likes, and must refuse all that it would count wrongly. */
-    @Test
-    void onlyARecordWithAKindOrABodyHasTheSecondVersion() throws Exception {
-        Register like = register(1, true, Credits.of(A, 1));
-
-        assertThat(version(like)).isEqualTo(1);
-        assertThat(version(register(1, true, Credits.of(A.forKind(1), 1)))).isEqualTo(2);
-        assertThat(version(new Register(like.stamp(), true, like.credits(), like.since(), Body.ERASED)))
-                .isEqualTo(2);
-    }
-
-    private static int version(Register register) throws Exception {
-        RecordBuilder builder = new RecordBuilder(A);
-        builder.tap(RegisterKey.like("p", "u"), register, false);
-        byte[] bytes = builder.seal(1, 0, HybridTimestamp.ZERO, Map.of()).bytes();
-        return LogRecord.parseFrom(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length))
-                .getVersion();
     }
 
     private static Register register(long micros, boolean present, Credits credits) {

@@ -50,7 +50,7 @@ class RecordSizeTest {
         Map<Subject, PnVector> columns = new TreeMap<>();
         for (int i = 0; i < EDGES; i++) {
             RegisterKey key = RegisterKey.like(post.apply(i), String.format(Locale.ROOT, "user-%05d", i));
-            builder.tap(key, like(MICROS + 37L * i), true);
+            builder.tap(key, like(MICROS + 37L * i));
             columns.merge(
                     key.subject(),
                     PnVector.of(A, new PnCounter(1_000_000, 1_000)),
@@ -74,7 +74,7 @@ class RecordSizeTest {
             Map<Subject, PnVector> columns = new TreeMap<>();
             for (int i = 0; builder.bytes() < StoredRecord.MAX_BYTES - RecordBuilder.ROW_BYTES_MAX; i++) {
                 String id = String.format(Locale.ROOT, "%07d", i) + suffix;
-                builder.tap(RegisterKey.like(id, id), like(MICROS * (i % 2)), true);
+                builder.tap(RegisterKey.like(id, id), like(MICROS * (i % 2)));
                 columns.put(Subject.post(id), PnVector.of(A, new PnCounter(Long.MAX_VALUE, Long.MAX_VALUE)));
             }
             int estimated = builder.bytes();
@@ -97,7 +97,7 @@ class RecordSizeTest {
         }
         String id = "\ud83d\udc4d".repeat(32);
         Stamp stamp = new Stamp(new HybridTimestamp(Long.MAX_VALUE), A);
-        builder.tap(new RegisterKey(new Subject(255, id), id), new Register(stamp, false, credits), false);
+        builder.tap(new RegisterKey(new Subject(255, id), id), new Register(stamp, false, credits));
 
         assertThat(builder.bytes() - before).isLessThanOrEqualTo(RecordBuilder.ROW_BYTES_MAX);
         int estimated = builder.bytes();
@@ -120,10 +120,9 @@ class RecordSizeTest {
 
         builder.tap(
                 key,
-                new Register(stamp, true, credits, HybridTimestamp.ZERO, Body.of(Body.FINAL, new byte[Body.BYTES_MAX])),
-                true);
-        builder.correction(key, Integer.MIN_VALUE);
-        IntStream.range(1, Register.KINDS).forEach(kind -> builder.kindChange(key, kind, Integer.MIN_VALUE));
+                new Register(
+                        stamp, true, credits, HybridTimestamp.ZERO, Body.of(Body.FINAL, new byte[Body.BYTES_MAX])));
+        IntStream.range(0, Register.KINDS).forEach(kind -> builder.reserveColumn(key.subject(), kind));
 
         int estimated = builder.bytes();
         // A receipt has up to 300 bytes.

@@ -33,20 +33,6 @@ public enum BrokenRule {
             return own ? super.correction(old, replacement, replica) : 0;
         }
     }),
-    /** The column takes a credit back, and the feed does not say so. */
-    CORRECTION_UNTOLD(new Rules() {
-        @Override
-        boolean isToldAsCorrection(int moved) {
-            return false;
-        }
-    }),
-    /** The feed reports a repeated like as an event. */
-    REFRESH_TOLD(new Rules() {
-        @Override
-        boolean isEvent(int moved) {
-            return true;
-        }
-    }),
     /** The origin pushes to every node of another region. */
     BRIDGEHEAD_UNUSED(new Rules() {
         @Override
@@ -290,12 +276,6 @@ public enum BrokenRule {
         int correction(Register old, Register replacement, ReplicaId column) {
             boolean left = replacement.present() && old.kind() == column.kind() && replacement.kind() != column.kind();
             return left ? 0 : super.correction(old, replacement, column);
-        }
-    }),
-    KIND_UNTOLD(new Rules() {
-        @Override
-        boolean isToldByKind(int moved) {
-            return moved > 0;
         }
     }),
     /** The later stamp wins, whatever the ranks. */

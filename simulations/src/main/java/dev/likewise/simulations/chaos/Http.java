@@ -84,12 +84,11 @@ public final class Http {
     }
 
     /** Follows a stream line by line, until it breaks or the subscriber cancels. */
-    CompletableFuture<Void> follow(String url, Flow.Subscriber<String> lines) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .header("Accept", "text/event-stream")
-                .GET()
-                .build();
-        return client.sendAsync(request, BodyHandlers.fromLineSubscriber(lines)).thenApply(response -> null);
+    CompletableFuture<Void> follow(String url, Flow.Subscriber<String> lines, Map<String, String> headers) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url)).header("Accept", "text/event-stream");
+        headers.forEach(request::header);
+        return client.sendAsync(request.GET().build(), BodyHandlers.fromLineSubscriber(lines))
+                .thenApply(response -> null);
     }
 
     static JsonNode json(String text) {

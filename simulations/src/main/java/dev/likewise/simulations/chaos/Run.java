@@ -132,7 +132,7 @@ public final class Run {
         }
         if (plan.workloads().contains(Workload.FEED)) {
             for (Site site : stage.sites()) {
-                Follower follower = new Follower(stage, site, "follower-" + site.name());
+                Follower follower = new Follower(stage, site, followers.size() % 2 == 0);
                 followers.add(follower);
                 players.add(follower::run);
             }
@@ -200,7 +200,6 @@ public final class Run {
             follower.drain();
         }
         for (Site site : stage.sites()) {
-            new Follower(stage, site, Entry.Event.REST).drain();
             for (String post : posts()) {
                 long count = stage.http()
                         .get(site.url() + path(post) + "/likes")

@@ -6,6 +6,7 @@ import dev.likewise.simulations.chaos.Stage.Stop;
 import dev.likewise.simulations.chaos.check.Entry;
 import dev.likewise.simulations.chaos.check.Recorder;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,7 +35,8 @@ final class Watcher {
                     .follow(
                             site.url() + "/v1/likes/stream?posts="
                                     + posts.stream().map(Http::encode).collect(Collectors.joining(",")),
-                            current);
+                            current,
+                            Map.of());
             while (!over.pause(AGAIN_MILLIS) && !end.isDone()) {
                 // Other threads deliver the lines.
             }

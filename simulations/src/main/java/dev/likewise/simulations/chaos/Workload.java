@@ -15,7 +15,7 @@ public enum Workload {
     TOGGLES("few users like and unlike few posts, each from two regions at once, with retries that fail over"),
     SESSIONS("users tap at one node and read at another at once: with a session anywhere, without in one region"),
     LIVE("watchers at every node, by server-sent events, on posts that are tapped"),
-    FEED("followers of every node's change feed, which go on from their cursor, while posts are tapped"),
+    FEED("followers of the change feed, by pages and by streams, which move between nodes while posts are tapped"),
     REACTIONS("as toggles, but each like names one of three reactions"),
     COMMENTS("users add, answer, edit, judge and delete recent comments in all regions, with retries that fail over");
 

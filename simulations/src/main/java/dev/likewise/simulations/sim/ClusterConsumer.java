@@ -6,9 +6,11 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * A consumer of the changes of the whole cluster (ADR 0035). It asks any node for each page, and keeps either all
@@ -65,31 +66,37 @@ final class ClusterConsumer {
         });
     }
 
-    /** A real node answers when all that it has read is durable. */
+    /** The reader of a node that can serve the feed now. A real node responds when all that it has read is durable. */
+    static Optional<ClusterReader> readerAt(World world, SimNode node) {
+        SimProcess process = node.process();
+        if (process == null || !process.storeWorks() || process.isJoining()) {
+            return Optional.empty();
+        }
+        List<ShardReader> shards = new ArrayList<>();
+        List<ShardView> views = new ArrayList<>();
+        for (int shard = 0; shard < world.shards(); shard++) {
+            ShardReader store = node.store().shard(shard);
+            if (process.view(shard) == null) {
+                return Optional.empty();
+            }
+            ShardView view = world.mutation.viewForConsumers(process.view(shard), store.state());
+            if (!view.applied().covers(store.state().applied())) {
+                return Optional.empty();
+            }
+            shards.add(store);
+            views.add(view);
+        }
+        return Optional.of(
+                new ClusterReader(node.id, world.mutation.membersForConsumers(process.members()), shards, views));
+    }
+
     private boolean answers(SimNode asked) {
-        SimProcess process = asked.process();
-        return process != null
-                && process.storeWorks()
-                && !process.isJoining()
-                && IntStream.range(0, world.shards())
-                        .allMatch(shard -> process.view(shard) != null
-                                && process.view(shard)
-                                        .applied()
-                                        .covers(asked.store()
-                                                .shard(shard)
-                                                .state()
-                                                .applied()));
+        return readerAt(world, asked).isPresent();
     }
 
     /** Reads one page. Returns whether more follows now. */
     private boolean read(int limit) {
-        List<ShardReader> shards =
-                IntStream.range(0, world.shards()).mapToObj(node.store()::shard).toList();
-        ClusterReader reader = new ClusterReader(
-                node.id,
-                world.mutation.membersForConsumers(node.process().members()),
-                shards,
-                node.process().views());
+        ClusterReader reader = readerAt(world, node).orElseThrow();
         try {
             if (exportShard < world.shards()) {
                 return !reader.isPending() && export(reader, limit);

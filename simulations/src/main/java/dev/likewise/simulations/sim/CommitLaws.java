@@ -4,7 +4,6 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
@@ -113,38 +112,19 @@ final class CommitLaws {
             throw new LawBroken("a log has no gaps", node, shard, "record " + record.seq() + " after " + log.length());
         }
         History.Entry entry = log.append(record);
-        world.counters.add(Counter.CORRECTIONS, entry.decoded().corrections().size());
         world.story.tell(node.index, shard, () -> "commits " + Story.record(record.seq(), entry.decoded()));
-        entry.decoded().columns().forEach((subject, owned) -> ownColumns(node, shard, log, subject, owned));
+        entry.decoded().columns().forEach((subject, owned) -> ownColumns(node, shard, subject, owned));
         return entry;
     }
 
-    /** Compares the columns in an own record with the columns before it, and with the changes that the log lists. */
-    private void ownColumns(SimNode node, int shard, History.Log log, Subject subject, PnVector written) {
-        Map<ReplicaId, PnCounter> columns =
-                new TreeMap<>(expected(node, shard).stands().columnsOf(subject));
-        columns.keySet().removeIf(id -> !id.owner().equals(node.id));
+    /** Compares the columns in an own record with the columns before it. */
+    private void ownColumns(SimNode node, int shard, Subject subject, PnVector written) {
         written.forEach((id, column) -> {
-            PnCounter before = columns.put(id, column);
-            if (before != null && !column.covers(before)) {
+            PnCounter before = expected(node, shard).stands().column(subject, id);
+            if (!column.covers(before)) {
                 throw new LawBroken("columns never shrink", node, shard, subject + ": was " + before);
             }
-            if (id.kind() != 0 && column.net() != log.sumOf(subject, id.kind())) {
-                throw new LawBroken(
-                        "the kind changes of a replica's log sum to its column of that kind",
-                        node,
-                        shard,
-                        subject + ": log " + log.sumOf(subject, id.kind()) + ", " + id + " " + column);
-            }
         });
-        long net = columns.values().stream().mapToLong(PnCounter::net).sum();
-        if (!Relation.holdsComments(subject.relation()) && net != log.sumOf(subject)) {
-            throw new LawBroken(
-                    "the deltas of a replica's feed sum to its column",
-                    node,
-                    shard,
-                    subject + ": feed " + log.sumOf(subject) + ", columns " + columns);
-        }
     }
 
     /** A trim may remove the front of a log, but never an own record that no other node holds durably. */

@@ -1,120 +1,160 @@
 package dev.likewise.simulations.sim;
 
-import dev.likewise.replication.feed.FeedEvent;
-import dev.likewise.replication.feed.FeedEvent.Place;
-import dev.likewise.replication.feed.FeedPage;
-import dev.likewise.replication.feed.FeedPosition;
-import dev.likewise.replication.feed.FeedReader;
-import dev.likewise.replication.feed.FeedReader.TrimmedException;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.replication.feed.ClusterPosition;
+import dev.likewise.replication.feed.ClusterReader;
+import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.feed.ClusterReader.Page;
+import dev.likewise.replication.feed.ClusterReader.Place;
+import dev.likewise.replication.feed.ClusterReader.Write;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord.Tap;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
- * A consumer that follows the change feed of one node, page by page. Sometimes it is killed, and goes on from the last
- * event that it has seen. Records that were trimmed before it read them are skipped, because the node says so.
+ * Follows the change feed where disks are sound, and compares each page with the {@link History}. A page must hold
+ * exactly the writes between its two cursors, in the order of each log. A consumer that resumes from any cursor at any
+ * node therefore gets each write once. {@link ClusterConsumer} checks what the writes converge to.
  */
 final class FeedConsumer {
     private static final int PAUSE_MAX_MICROS = 400_000;
-    private static final int LIMIT_MAX = 6;
-    private static final int KILLED_PERCENT = 20;
+    private static final int LIMIT_MAX = 12;
+    private static final int HOP_PERCENT = 20;
     private static final int ALL = 1_000;
 
     private final World world;
-    private final SimNode node;
-    private final Map<Place, FeedEvent> seen = new LinkedHashMap<>();
-    private FeedPosition at;
+    private SimNode node;
+    private ClusterPosition at = ClusterPosition.START;
 
-    /** By shard, the last record that was trimmed before the consumer read it; 0 if there is none. */
-    private final long[] skippedTo;
-
+    /** @param node the node that is asked first */
     FeedConsumer(World world, SimNode node) {
         this.world = world;
         this.node = node;
-        this.at = FeedPosition.start(world.plan.placement().shards());
-        this.skippedTo = new long[at.shards()];
     }
 
     /** Reads a page from time to time. */
     void start(Seeded random) {
         world.time.after(random.between(1, PAUSE_MAX_MICROS), () -> {
-            if (node.process() != null && node.process().storeWorks()) {
-                read(random.between(1, LIMIT_MAX), random);
+            if (random.chance(HOP_PERCENT)) {
+                node = random.pick(world.nodes);
             }
+            ClusterConsumer.readerAt(world, node).ifPresent(reader -> read(reader, random.between(1, LIMIT_MAX)));
             start(random);
         });
     }
 
-    private void read(int limit, Seeded random) {
-        FeedPage page = page(limit);
-        int size = page.entries().size();
-        boolean killed = random.chance(KILLED_PERCENT);
-        page.entries().subList(0, killed ? random.below(size + 1) : size).forEach(this::see);
-        if (!killed) {
-            at = page.next();
-        }
-    }
-
-    private void see(FeedPage.Entry entry) {
-        FeedEvent event = entry.event();
-        require(seen.put(event.place(), event) == null, "an event is told once", event.toString());
-        at = entry.after();
-    }
-
-    private FeedPage page(int limit) {
-        List<ShardReader> shards = new ArrayList<>();
-        List<Long> ends = new ArrayList<>();
-        for (int shard = 0; shard < at.shards(); shard++) {
-            shards.add(node.store().shard(shard));
-            ends.add(world.mutation.feedEnd(node, shard));
-        }
-        FeedPosition end = FeedPosition.behind(ends);
-        FeedReader reader = new FeedReader(node.id, shards);
-        require(!at.isBeyond(end), "what was told is still there", at + " beyond " + end);
+    /** Reads one page. Returns whether more follows now. */
+    private boolean read(ClusterReader reader, int limit) {
+        Page page;
         try {
-            return reader.page(at, end, limit);
-        } catch (TrimmedException trimmed) {
-            skipTo(reader.oldest(end));
-            return reader.page(at, end, limit);
+            page = world.mutation.changes(reader, at, limit);
+        } catch (GoneException gone) {
+            require(
+                    lacksUnreadRecords() || knowsNoOrigin(),
+                    "a cursor is refused only if the node cannot continue from it",
+                    gone.getMessage());
+            // An export would end with this cursor.
+            at = reader.end();
+            return false;
         }
-    }
-
-    private void skipTo(FeedPosition oldest) {
-        for (int shard = 0; shard < at.shards(); shard++) {
-            if (oldest.seq(shard) > at.seq(shard)) {
-                skippedTo[shard] = oldest.seq(shard);
+        int checked = 0;
+        for (int shard = 0; shard < world.shards(); shard++) {
+            for (History.Log log : world.laws.history.logs(shard)) {
+                checked += check(page, shard, log);
             }
         }
-        at = at.orLater(oldest);
+        require(checked == page.writes().size(), "the feed delivers only writes that happened", page.writes());
+        // A real consumer keeps only the bytes.
+        at = ClusterPosition.readFrom(ByteBuffer.wrap(page.next().toBytes()), world.shards());
+        return page.more();
     }
 
-    /** Reads to the end. The consumer must have seen every event once, except those of trimmed records. */
-    void finish() {
-        FeedPage page;
-        do {
-            page = page(ALL);
-            page.entries().forEach(this::see);
-            at = page.next();
-        } while (page.more());
-        Map<Place, FeedEvent> left = new LinkedHashMap<>(seen);
-        for (int shard = 0; shard < at.shards(); shard++) {
-            for (FeedEvent event : world.laws.history.log(shard, node.id).events()) {
-                FeedEvent told = left.remove(event.place());
-                boolean skipped = event.place().seq() <= skippedTo[shard];
-                require(skipped || event.equals(told), "every event that is kept is told", event + " was " + told);
-            }
-        }
+    /** Checks the part of a page that comes from one log. Returns its number of writes. */
+    private int check(Page page, int shard, History.Log log) {
+        ReplicaId origin = log.origin();
+        long from = at.mark(origin, shard).seq();
+        long to = page.next().mark(origin, shard).seq();
+        String range = origin + " in shard " + shard + ", from #" + from + " to #" + to;
+        require(from <= to, "a cursor never moves back", range);
         require(
-                left.isEmpty(),
-                "the feed tells only events that happened",
-                left.values().toString());
+                from == to || to <= world.laws.durable(node, shard).seq(origin),
+                "the feed delivers only durable records",
+                range);
+        List<Write> delivered = page.writes().stream()
+                .filter(write -> write.place().shard() == shard
+                        && write.register().stamp().replica().equals(origin))
+                .toList();
+        List<Write> expected = new ArrayList<>();
+        for (long seq = from + 1; seq <= to; seq++) {
+            List<Tap> taps = log.entry(seq).decoded().taps();
+            for (int row = 0; row < taps.size(); row++) {
+                Write write = new Write(
+                        new Place(shard, seq, row),
+                        taps.get(row).key(),
+                        taps.get(row).register());
+                if (!mayBeOmitted(write) || delivered.contains(write)) {
+                    expected.add(write);
+                }
+            }
+        }
+        if (!delivered.equals(expected)) {
+            throw new LawBroken(
+                    "a page has each write between its cursors once, in the order of its log",
+                    node,
+                    shard,
+                    range + ": " + delivered + ", expected " + expected);
+        }
+        return delivered.size();
     }
 
-    private void require(boolean holds, String law, String detail) {
+    /** The feed may omit a present register that has since lost to a tombstone. */
+    private boolean mayBeOmitted(Write write) {
+        ShardReader store = node.store().shard(write.place().shard());
+        return write.register().present()
+                && !store.registers(List.of(write.key())).get(0).register().present();
+    }
+
+    /** Whether the node has trimmed the next record of some log, or has received a snapshot in its place. */
+    private boolean lacksUnreadRecords() {
+        for (int shard = 0; shard < world.shards(); shard++) {
+            ShardReader store = node.store().shard(shard);
+            for (ReplicaId origin : store.state().applied().asMap().keySet()) {
+                long next = at.mark(origin, shard).seq() + 1;
+                long first = store.logExtent(origin).firstSeq();
+                if (next <= store.state().applied().seq(origin) && (first == 0 || first > next)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A node that has not met any origin of the cursor yet cannot distinguish it from a cursor of another cluster. */
+    private boolean knowsNoOrigin() {
+        return !at.open().isEmpty()
+                && node.process().members().asMap().keySet().stream().noneMatch(at::isOpen);
+    }
+
+    /** Reads to the end at a node of the converged cluster. The cursor must then be at the end of every log. */
+    void finish() {
+        ClusterReader reader = ClusterConsumer.readerAt(world, node).orElseThrow();
+        boolean more = true;
+        while (more) {
+            more = read(reader, ALL);
+        }
+        for (int shard = 0; shard < world.shards(); shard++) {
+            for (History.Log log : world.laws.history.logs(shard)) {
+                long seq = at.mark(log.origin(), shard).seq();
+                require(seq == log.length(), "the feed reaches the end of every log", log.origin() + " at #" + seq);
+            }
+        }
+    }
+
+    private void require(boolean holds, String law, Object detail) {
         if (!holds) {
-            throw new LawBroken(law, node, LawBroken.ANY, detail);
+            throw new LawBroken(law, node, LawBroken.ANY, detail.toString());
         }
     }
 }

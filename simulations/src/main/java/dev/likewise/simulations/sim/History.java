@@ -2,21 +2,15 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.LogPosition;
-import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.crdt.Subject;
-import dev.likewise.replication.feed.FeedEvent;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.wire.RecordReader;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /** The log of each origin in each shard, as the origin's own disk holds it. The laws judge by it. */
 final class History {
@@ -33,7 +27,7 @@ final class History {
     }
 
     Log log(int shard, ReplicaId origin) {
-        return shards.get(shard).computeIfAbsent(origin, first -> new Log(shard, origin));
+        return shards.get(shard).computeIfAbsent(origin, Log::new);
     }
 
     Collection<Log> logs(int shard) {
@@ -48,20 +42,14 @@ final class History {
                 .orElse(0);
     }
 
-    /** One origin's log in one shard, the taps in it, and the sums that a consumer of its change feed has. */
+    /** One origin's log in one shard, and the taps in it. */
     static final class Log {
-        private final int shard;
         private final ReplicaId origin;
         private final List<Entry> entries = new ArrayList<>();
         private final List<Attempt> taps = new ArrayList<>();
-        private final List<FeedEvent> events = new ArrayList<>();
-        private final Map<Subject, Long> sums = new HashMap<>();
-        private final NavigableMap<RegisterKey, Integer> sumsByKey = new TreeMap<>();
-        private final Map<Subject, Map<Integer, Long>> kindSums = new HashMap<>();
         private HybridTimestamp promised = HybridTimestamp.ZERO;
 
-        private Log(int shard, ReplicaId origin) {
-            this.shard = shard;
+        private Log(ReplicaId origin) {
             this.origin = origin;
         }
 
@@ -91,41 +79,8 @@ final class History {
         /** Adds a record that the origin has committed. */
         Entry append(StoredRecord record) {
             Entry entry = new Entry(record, RecordReader.read(record));
-            append(entry);
-            return entry;
-        }
-
-        private void append(Entry entry) {
             entries.add(entry);
-            for (FeedEvent event : FeedEvent.allOf(shard, entry.record(), entry.decoded())) {
-                events.add(event);
-                sums.merge(event.key().subject(), (long) event.delta(), Long::sum);
-                sumsByKey.merge(event.key(), event.delta(), Integer::sum);
-            }
-            for (DecodedRecord.KindChange change : entry.decoded().kindChanges()) {
-                kindSums.computeIfAbsent(change.key().subject(), first -> new HashMap<>())
-                        .merge(change.kind(), (long) change.delta(), Long::sum);
-            }
-        }
-
-        /** All events that consumers must see. */
-        List<FeedEvent> events() {
-            return events;
-        }
-
-        /** The sum of all deltas of a subject. */
-        long sumOf(Subject subject) {
-            return sums.getOrDefault(subject, 0L);
-        }
-
-        /** The sum of all changes of one kind of a subject. */
-        long sumOf(Subject subject, int kind) {
-            return kindSums.getOrDefault(subject, Map.of()).getOrDefault(kind, 0L);
-        }
-
-        /** The sum of all deltas of each key. */
-        NavigableMap<RegisterKey, Integer> sumsByKey() {
-            return sumsByKey;
+            return entry;
         }
 
         void tap(Attempt attempt) {
@@ -160,13 +115,7 @@ final class History {
                 return;
             }
             taps.removeIf(attempt -> attempt.seq() > length);
-            List<Entry> kept = List.copyOf(entries.subList(0, (int) length));
-            entries.clear();
-            events.clear();
-            sums.clear();
-            sumsByKey.clear();
-            kindSums.clear();
-            kept.forEach(this::append);
+            entries.subList((int) length, entries.size()).clear();
         }
     }
 }

@@ -69,6 +69,7 @@ final class Laws implements World.Judge {
     public void committed(SimNode node, Outcome outcome) {
         outcome.commit().ifPresent(commit -> {
             boolean merging = expected(node, commit.shard()).isMerging() && !CommitLaws.erasesStage(commit);
+            world.counters.add(Counter.CORRECTIONS, outcome.tally().corrections());
             counts.committed(node, outcome, merging);
             commits.committed(node, commit);
             taps.committed(node, commit, outcome.replies());

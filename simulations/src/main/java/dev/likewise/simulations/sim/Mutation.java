@@ -7,6 +7,10 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.feed.ClusterPosition;
+import dev.likewise.replication.feed.ClusterReader;
+import dev.likewise.replication.feed.ClusterReader.GoneException;
+import dev.likewise.replication.feed.ClusterReader.Page;
+import dev.likewise.replication.feed.ClusterReader.Write;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -26,9 +30,13 @@ import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.simulations.sim.Simulation.Course;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -42,8 +50,6 @@ enum Mutation {
     /** No rule is broken. */
     NONE(null),
     NO_CORRECTION(BrokenRule.NO_CORRECTION),
-    CORRECTION_UNTOLD(BrokenRule.CORRECTION_UNTOLD),
-    REFRESH_TOLD(BrokenRule.REFRESH_TOLD),
     BRIDGEHEAD_UNUSED(BrokenRule.BRIDGEHEAD_UNUSED, "bridgehead-is-paused"),
     NOTHING_PASSED_ON(BrokenRule.NOTHING_PASSED_ON, "bridgehead-is-paused"),
     STUCK_BRIDGEHEAD_KEPT(BrokenRule.STUCK_BRIDGEHEAD_KEPT, "bridgehead-is-paused"),
@@ -78,7 +84,6 @@ enum Mutation {
     LANE_NEVER_DROPPED(BrokenRule.LANE_NEVER_DROPPED),
     KIND_NOT_CORRECTED(BrokenRule.KIND_NOT_CORRECTED),
     OLD_KIND_STAYS(BrokenRule.OLD_KIND_STAYS),
-    KIND_UNTOLD(BrokenRule.KIND_UNTOLD),
     RANK_IGNORED(BrokenRule.RANK_IGNORED),
     SETTLED_WITHOUT_RANK(BrokenRule.SETTLED_WITHOUT_RANK, "retry-of-a-purged-comment"),
     COMMENT_BELOW_HORIZON(BrokenRule.COMMENT_BELOW_HORIZON, "retry-of-a-purged-comment"),
@@ -125,11 +130,62 @@ enum Mutation {
             return withSends(outcome, isLane.negate(), outcome.replies());
         }
     },
-    /** Consumers of the change feed see events that are not durable. */
+    /** Consumers of the change feed see records that are not durable. */
     FEED_BEFORE_DURABLE(null) {
         @Override
-        long feedEnd(SimNode node, int shard) {
-            return node.store().shard(shard).state().applied().seq(node.id);
+        ShardView viewForConsumers(ShardView published, ShardState written) {
+            return new ShardView(
+                    published.shard(),
+                    written.applied(),
+                    written.purged(),
+                    written.horizon(),
+                    written.clock(),
+                    Map.of(),
+                    0);
+        }
+    },
+    /** The cursor of a full page is the end of the logs, so the rest is skipped. */
+    FEED_SKIPS_AFTER_FULL_PAGE(null) {
+        @Override
+        Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+            Page page = reader.page(after, limit);
+            return page.more() ? new Page(page.writes(), page.subjects(), reader.end(), false) : page;
+        }
+    },
+    /** A node that is behind a cursor moves it back to its own end, so changes are delivered again. */
+    FEED_CURSOR_MOVES_BACK(null) {
+        @Override
+        Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+            return reader.page(after.notAfter(reader.end()), limit);
+        }
+    },
+    /** A page is sorted by stamps, which differs from the order of a log that has late taps. */
+    FEED_SORTED_BY_STAMP(null) {
+        @Override
+        Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+            Page page = reader.page(after, limit);
+            List<Write> sorted = new ArrayList<>(page.writes());
+            sorted.sort(Comparator.comparing(write -> write.register().stamp().time()));
+            return new Page(sorted, page.subjects(), page.next(), page.more());
+        }
+    },
+    /** Trimmed records are skipped without an error. */
+    FEED_HIDES_TRIM(null) {
+        @Override
+        Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+            try {
+                return reader.page(after, limit);
+            } catch (GoneException gone) {
+                return new Page(List.of(), Set.of(), reader.end(), false);
+            }
+        }
+    },
+    /** A node refuses a cursor from a node that is ahead of it. */
+    FEED_REFUSES_CURSOR_AHEAD(null) {
+        @Override
+        Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+            reader.requireAllUpTo(after);
+            return reader.page(after, limit);
         }
     },
     /** A consumer of the cluster's changes makes no export after a replica is retired. */
@@ -399,9 +455,14 @@ enum Mutation {
         return right;
     }
 
-    /** The last own record of a shard that consumers of the change feed see. */
-    long feedEnd(SimNode node, int shard) {
-        return node.process().view(shard).applied().seq(node.id);
+    /** The view of a shard up to which consumers of the change feed read. */
+    ShardView viewForConsumers(ShardView published, ShardState written) {
+        return published;
+    }
+
+    /** A page of the change feed. */
+    Page changes(ClusterReader reader, ClusterPosition after, int limit) {
+        return reader.page(after, limit);
     }
 
     /** The members, as consumers of the cluster's changes are told. */

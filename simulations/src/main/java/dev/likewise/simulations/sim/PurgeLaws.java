@@ -157,7 +157,7 @@ final class PurgeLaws {
                 Credits.NONE,
                 next,
                 before.register().body());
-        if (!before.register().isUnsettled() || !tap.register().equals(expected) || tap.changed()) {
+        if (!before.register().isUnsettled() || !tap.register().equals(expected)) {
             throw new LawBroken(
                     "settling writes a tombstone with credits again: without them, with its rank, and at the next time",
                     node,

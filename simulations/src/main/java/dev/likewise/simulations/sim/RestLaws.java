@@ -4,7 +4,6 @@ import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
-import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.VersionVector;
 import dev.likewise.replication.replica.ShardView;
@@ -78,7 +77,6 @@ final class RestLaws {
         for (int shard = 0; shard < world.shards(); shard++) {
             requireWholeHistory(shard);
             requireEqualRows(world.nodes, shard);
-            requireFeeds(shard);
         }
         requireCounts(world.nodes);
         KindLaws.requireDeleted(
@@ -174,27 +172,6 @@ final class RestLaws {
                 KindLaws.requireCounts(node, shard);
             }
         }
-    }
-
-    private void requireFeeds(int shard) {
-        Map<RegisterKey, Integer> deltas = new TreeMap<>();
-        world.laws
-                .history
-                .logs(shard)
-                .forEach(log -> log.sumsByKey().forEach((key, delta) -> deltas.merge(key, delta, Integer::sum)));
-        NavigableMap<RegisterKey, Register> registers = registers(world.node(0), shard);
-        registers.keySet().forEach(key -> deltas.putIfAbsent(key, 0));
-        deltas.keySet().removeIf(key -> Relation.holdsComments(key.subject().relation()));
-        deltas.forEach((key, delta) -> {
-            Register register = registers.getOrDefault(key, Register.NEVER);
-            if (delta != (register.present() ? 1 : 0)) {
-                throw new LawBroken(
-                        "at rest the deltas of all feeds sum to what is there",
-                        ALL,
-                        shard,
-                        key + ": " + delta + " for " + Story.register(register));
-            }
-        });
     }
 
     /** Of each pair the tap with the highest rank and stamp wins. Answered taps count, and all other taps in a log. */

@@ -131,9 +131,6 @@ final class Story {
     static String record(long seq, DecodedRecord record) {
         StringBuilder text = new StringBuilder("#").append(seq);
         record.taps().forEach(tap -> text.append(", " + key(tap.key()) + " " + register(tap.register())));
-        record.corrections()
-                .forEach(correction ->
-                        text.append(", " + key(correction.key()) + " corrected by " + correction.delta()));
         record.columns()
                 .forEach((subject, owned) -> owned.forEach((id, column) ->
                         text.append(", column of " + subject.id() + (id.kind() == 0 ? "" : " for kind " + id.kind())

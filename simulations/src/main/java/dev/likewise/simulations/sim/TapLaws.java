@@ -103,8 +103,7 @@ final class TapLaws {
     private static void recorded(
             SimNode node, int shard, History.Log log, long seq, DecodedRecord.Tap tap, Attempt attempt) {
         boolean same = tap.key().equals(attempt.key())
-                && tap.register().equals(attempt.result().register())
-                && tap.changed() == (attempt.result().before().present() != attempt.present());
+                && tap.register().equals(attempt.result().register());
         require(same, "a record holds the taps as they were answered", node, shard, attempt);
         attempt.committed(seq);
         log.tap(attempt);

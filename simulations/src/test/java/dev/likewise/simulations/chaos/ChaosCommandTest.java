@@ -51,6 +51,11 @@ class ChaosCommandTest {
                     .anyMatch(entry ->
                             entry instanceof Entry.Tap tap && workload.posts().contains(tap.post()));
         }
+        for (String form : List.of("stream-", "pages-")) {
+            assertThat(history)
+                    .anyMatch(entry -> entry instanceof Entry.Change change
+                            && change.follower().startsWith(form));
+        }
         assertThat(history).anyMatch(entry -> entry instanceof Entry.Listed list && list.count() > 0);
         assertThat(printed.toString())
                 .contains("ok     each liker has one reaction", "ok     acknowledged comments survive")

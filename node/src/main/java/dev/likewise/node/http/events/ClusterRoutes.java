@@ -25,7 +25,7 @@ import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.replication.feed.ClusterPosition;
 import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
-import dev.likewise.replication.feed.FeedEvent.Place;
+import dev.likewise.replication.feed.ClusterReader.Place;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -64,16 +64,15 @@ public final class ClusterRoutes {
     }
 
     /** The lines of the routing table. */
-    public List<RouteSpec> specs() {
+    public List<RouteSpec> specs(ChangeStreams streams) {
         return Stream.of(
-                        RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, this::changes),
+                        ChangesRoute.spec(this::changes, log::progress, streams, services),
                         RouteSpec.get(FeedQuery.EXPORT, Media.NDJSON, this::export))
                 .map(spec -> LikesApi.onceJoined(services.view(), spec))
                 .toList();
     }
 
-    private void changes(Request request, Responder responder) {
-        FeedQuery query = FeedQuery.of(request);
+    private ChangesPage changes(Request request, FeedQuery query) {
         String text = query.after().orElse(FeedQuery.START);
         // Empty stands for the end, which only the read knows.
         Optional<ClusterPosition> after = switch (text) {
@@ -81,11 +80,8 @@ public final class ClusterRoutes {
             case FeedQuery.END -> Optional.empty();
             default -> Optional.of(position(text).orElseThrow(() -> FeedQuery.noCursorOfChanges(AFTER)));
         };
-        services.credentials().requireScope(request, query.of().scope());
         requireCell(request);
-        services.respondFromDisk(
-                responder,
-                () -> read(reader -> changes(reader, query.of(), after.orElseGet(reader::end), query.limit())));
+        return read(reader -> changes(reader, query.of(), after.orElseGet(reader::end), query.limit()));
     }
 
     private <T> T read(Function<ClusterReader, T> reading) {
@@ -112,11 +108,12 @@ public final class ClusterRoutes {
         });
     }
 
-    private Response changes(ClusterReader reader, Of of, ClusterPosition after, int limit) {
+    private ChangesPage changes(ClusterReader reader, Of of, ClusterPosition after, int limit) {
         ClusterReader.Page page = reader.page(after, limit);
         if (of == Of.COUNTS) {
             // The counts lack the records that this node lacks. So the consumer must meet these records again.
-            return FeedQuery.page(counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more());
+            return new ChangesPage(
+                    counts(page.subjects()), cursor(page.next().notAfter(reader.end())), page.more(), false, List.of());
         }
         Map<String, String> authors = new HashMap<>();
         List<Change> changes = new ArrayList<>(page.writes().size());
@@ -127,8 +124,8 @@ public final class ClusterRoutes {
                 changes.add(change(id, place.shard(), write.key(), write.register(), authors));
             }
         }
-        Response lines = FeedQuery.page(Change.encode(changes), cursor(page.next()), page.more());
-        return after.isAheadOf(reader.end()) ? lines.with(FeedQuery.BEHIND, "true") : lines;
+        return new ChangesPage(
+                Change.encode(changes), cursor(page.next()), page.more(), after.isAheadOf(reader.end()), List.of());
     }
 
     /** A cell that has divided drops the other half's likes. To a consumer that would look like unlikes. */

@@ -3,6 +3,7 @@ package dev.likewise.node.http.events;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.likes.Cursor;
+import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
@@ -44,10 +45,13 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
 
     private static final int LIMIT_MAX = 5_000;
 
+    private static final HeaderBlock LINES = HeaderBlock.of(
+            "Content-Type", "application/x-ndjson", "Cache-Control", "no-store", "Vary", "Accept, Authorization");
+
     /** What a consumer reads. */
     public enum Of {
-        LIKES(EventsRoute.SCOPE),
-        COUNTS(EventsRoute.SCOPE),
+        LIKES("events:read"),
+        COUNTS("events:read"),
         /** Has the texts of comments, and what users keep to themselves. */
         EVERYTHING("events:everything");
 
@@ -96,7 +100,7 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
 
     /** The answer with a page of lines. */
     public static Response page(byte[] lines, String cursor, boolean more) {
-        return Response.of(HttpResponseStatus.OK, EventsRoute.LINES, lines)
+        return Response.of(HttpResponseStatus.OK, LINES, lines)
                 .with(CURSOR, cursor)
                 .with(MORE, Boolean.toString(more));
     }

@@ -1,5 +1,5 @@
 /**
- * The change feed: this replica's own log as events, by pages or as a stream. {@code EventFeed} reads the pages, and
- * {@code EventCursors} encodes positions. The node keeps only a cursor for each follower.
+ * The change feed and the export. {@code ClusterRoutes} reads their pages at a node. {@code ChangesRoute} serves the
+ * pages of a node or a gateway, singly or as server-sent events.
  */
 package dev.likewise.node.http.events;

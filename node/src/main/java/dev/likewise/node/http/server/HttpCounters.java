@@ -127,7 +127,7 @@ public record HttpCounters(
         TOKENS,
         /** Clients watch too many posts. */
         WATCHERS,
-        /** Too many clients follow the events. */
+        /** Too many clients follow the changes. */
         FOLLOWERS,
         /** This user or address has sent too many requests. */
         RATE

@@ -141,12 +141,15 @@ public final class ProblemException extends RuntimeException {
         return json;
     }
 
+    /** Appends the problem as a JSON object. */
+    public JsonBytes json(JsonBytes json) {
+        return describe(json.raw(TYPE).plain(type.slug()).raw('"')).raw('}');
+    }
+
     /** The answer. */
     public Response response() {
-        JsonBytes json = new JsonBytes(256);
-        json.raw(TYPE).plain(type.slug()).raw('"');
         Response response =
-                Response.of(type.status(), HEADERS, describe(json).raw('}')).shed(shed);
+                Response.of(type.status(), HEADERS, json(new JsonBytes(256))).shed(shed);
         for (int i = 0; i < headers.size(); i += 2) {
             response.with(headers.get(i), headers.get(i + 1));
         }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -422,72 +421,13 @@ public enum Check {
     },
 
     /**
-     * A follower of the change feed gets each event exactly once, and no event disappears later. For each pair the
-     * deltas of all feeds add up to 1 for a like, else to 0.
+     * A follower of the change feed gets each write once and in the order of its log, whichever nodes it asks. Merging
+     * the changes by version gives the converged registers.
      */
-    FEED("the change feed has each event once, and adds up to the likes") {
-        /** A reader of one replica's feed. */
-        record Followed(String reader, String replica) {}
-
+    FEED("the change feed has each write once and in order, and converges to the likes") {
         @Override
         void check(Observed history, Verdict.Builder verdict) {
-            Map<Followed, List<Entry.Event>> feeds =
-                    history.by(Entry.Event.class, event -> new Followed(event.reader(), event.replica()));
-            Map<Followed, Set<String>> ids = new HashMap<>();
-            feeds.forEach((feed, events) -> {
-                Set<String> once = new LinkedHashSet<>();
-                for (Entry.Event event : events) {
-                    verdict.require(once.add(event.id()), "%s read %s twice", feed.reader(), event.id());
-                }
-                ids.put(feed, once);
-            });
-            ids.forEach((feed, followed) -> {
-                Set<String> all = ids.get(new Followed(Entry.Event.REST, feed.replica()));
-                if (!feed.reader().equals(Entry.Event.REST) && all != null) {
-                    compare(verdict, feed, followed, all);
-                }
-            });
-            if (history.losses().isEmpty()) {
-                sum(history, verdict);
-            } else {
-                verdict.leaveOut("not added up, because a disk was destroyed and its feed with it");
-            }
-        }
-
-        private static void compare(Verdict.Builder verdict, Followed feed, Set<String> followed, Set<String> all) {
-            for (String id : followed) {
-                verdict.require(all.contains(id), "%s read %s, which the feed no longer has", feed.reader(), id);
-            }
-            Set<String> missed = new HashSet<>(all);
-            missed.removeAll(followed);
-            verdict.require(
-                    missed.isEmpty(), "%s missed %d events, such as %s", feed.reader(), missed.size(), first(missed));
-        }
-
-        private static String first(Set<String> ids) {
-            return ids.stream().sorted().findFirst().orElse("none");
-        }
-
-        private static void sum(Observed history, Verdict.Builder verdict) {
-            Map<Pair, Long> sums = new HashMap<>();
-            for (Entry.Event event : history.all(Entry.Event.class)) {
-                if (event.reader().equals(Entry.Event.REST)) {
-                    sums.merge(new Pair(event.post(), event.user()), event.delta(), Long::sum);
-                }
-            }
-            if (sums.isEmpty()) {
-                return;
-            }
-            for (Entry.Register stored : history.all(Entry.Register.class)) {
-                Pair pair = new Pair(stored.post(), stored.user());
-                long sum = sums.getOrDefault(pair, 0L);
-                verdict.require(
-                        sum == (stored.present() ? 1 : 0),
-                        "%s: the feeds add up to %d, but it %s",
-                        pair,
-                        sum,
-                        stored.present() ? "likes" : "does not like");
-            }
+            new FeedChecks(history, verdict).check();
         }
     },
 

@@ -20,7 +20,8 @@ import java.util.Map;
     @JsonSubTypes.Type(value = Entry.Read.class, name = "read"),
     @JsonSubTypes.Type(value = Entry.Push.class, name = "push"),
     @JsonSubTypes.Type(value = Entry.Watch.class, name = "watch"),
-    @JsonSubTypes.Type(value = Entry.Event.class, name = "event"),
+    @JsonSubTypes.Type(value = Entry.Follow.class, name = "follow"),
+    @JsonSubTypes.Type(value = Entry.Change.class, name = "change"),
     @JsonSubTypes.Type(value = Entry.Fault.class, name = "fault"),
     @JsonSubTypes.Type(value = Entry.Loss.class, name = "loss"),
     @JsonSubTypes.Type(value = Entry.Rest.class, name = "rest"),
@@ -120,17 +121,19 @@ public sealed interface Entry {
     record Watch(String stream, String node, String post, long begin, long end, boolean open) implements Entry {}
 
     /**
-     * An event of a node's change feed.
+     * A follower of the change feed starts with an empty state. Its further lines are {@link Change}s.
      *
-     * @param reader the follower's name, or {@link #REST}
-     * @param id the same in every read of the event
-     * @param user empty if the event has none
+     * @param exports false if it reads from the very first change; true if it starts again with an export
      */
-    record Event(String reader, String node, String replica, String id, String post, String user, long delta)
-            implements Entry {
-        /** The reader of the whole feed at rest. */
-        public static final String REST = "rest";
-    }
+    record Follow(String follower, boolean exports) implements Entry {}
+
+    /**
+     * A line of the change feed or of an export.
+     *
+     * @param id the {@code event_id}; empty in an export
+     */
+    record Change(String follower, String node, String id, String post, String user, boolean liked, String version)
+            implements Entry {}
 
     /**
      * A fault, recorded at its end.

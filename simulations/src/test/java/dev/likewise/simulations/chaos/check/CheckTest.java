@@ -22,7 +22,7 @@ class CheckTest {
 
     /**
      * u1 likes p in us, u2 in eu; s, with a session, likes q in us and sees it in eu. A stream watches p in us, and a follower
-     * reads the feed of us.
+     * reads the change feed.
      */
     private static List<Entry> sound() {
         return new ArrayList<>(List.of(
@@ -36,12 +36,11 @@ class CheckTest {
                 new Entry.Push("us-1", "us", "p", 5 * SECOND, 1),
                 new Entry.Push("us-1", "us", "p", 6 * SECOND, 2),
                 new Entry.Watch("us-1", "us", "p", 0, 9 * SECOND, true),
-                event("follower", "us:0.1", "p", "u1"),
-                event("follower", "us:0.2", "q", "s"),
+                new Entry.Follow("follower", false),
+                change("us:0.1.0", "p", "u1", true, V1),
+                change("eu:0.1.0", "p", "u2", true, V2),
+                change("us:0.10.0", "q", "s", true, V3),
                 new Entry.Fault("cut", "LINKS", "us and eu", Clocks.SOUND, 2 * SECOND, 3 * SECOND),
-                event("rest", "us:0.1", "p", "u1"),
-                event("rest", "us:0.2", "q", "s"),
-                new Entry.Event("rest", "eu", "eu", "eu:0.1", "p", "u2", 1),
                 new Entry.Rest("us", "p", 2, List.of("u1", "u2")),
                 new Entry.Rest("eu", "p", 2, List.of("u1", "u2")),
                 new Entry.Rest("us", "q", 1, List.of("s")),
@@ -95,8 +94,8 @@ class CheckTest {
                 region, user, post, session, second * SECOND, second * SECOND + 500, count, liked, asOf * SECOND);
     }
 
-    private static Entry.Event event(String reader, String id, String post, String user) {
-        return new Entry.Event(reader, "us", "us", id, post, user, 1);
+    private static Entry.Change change(String id, String post, String user, boolean liked, String version) {
+        return new Entry.Change("follower", "us", id, post, user, liked, version);
     }
 
     /** The laws that a history breaks. */
@@ -242,6 +241,7 @@ class CheckTest {
         List<Entry> history = altered(Entry.Read.class, 0, r -> read("us", "", "p", false, 8, 0, false, 0));
         history.add(tap("eu", "u3", "p", false, false, 7, Outcome.OK, 1, "0000000000000004@eu/eu-1/b"));
         history.add(new Entry.Register("us", "u3", "p", false, "0000000000000004@eu/eu-1/b"));
+        history.add(change("eu:0.2.0", "p", "u3", false, "0000000000000004@eu/eu-1/b"));
 
         assertThat(broken(history)).isEmpty();
     }
@@ -285,36 +285,65 @@ class CheckTest {
                 .contains("ends on 1, at rest it is 2");
     }
 
-    @Test
-    void anEventThatIsReadTwiceIsNoticed() {
-        assertThat(broken(with(event("follower", "us:0.1", "p", "u1"))))
-                .singleElement()
-                .asString()
-                .contains("read us:0.1 twice");
+    private static List<String> brokenInFeed(List<Entry> history) {
+        return Check.FEED.judge(new Observed(history)).broken();
     }
 
     @Test
-    void anEventThatIsMissedIsNoticed() {
-        assertThat(broken(without(Entry.Event.class, 0)))
-                .singleElement()
-                .asString()
-                .contains("missed 1 events");
+    void aChangeThatIsReadTwiceIsNoticed() {
+        assertThat(brokenInFeed(with(change("us:0.10.0", "q", "s", true, V3))))
+                .containsExactly("follower read us:0.10.0 twice");
     }
 
     @Test
-    void anEventThatIsGoneAfterwardsIsNoticed() {
-        assertThat(broken(with(event("follower", "us:0.7", "p", "u1"))))
-                .singleElement()
-                .asString()
-                .contains("which the feed no longer has");
+    void aChangeOutOfLogOrderIsNoticed() {
+        assertThat(brokenInFeed(with(change("us:0.9.0", "q", "s", false, V1))))
+                .containsExactly("follower read us:0.9.0 after a later write of that log");
+        assertThat(brokenInFeed(with(change("us:1.9.0", "q", "s", false, V1))))
+                .as("another shard")
+                .isEmpty();
     }
 
     @Test
-    void feedsThatDoNotAddUpAreNoticed() {
-        assertThat(broken(without(Entry.Event.class, 4)))
-                .singleElement()
-                .asString()
-                .contains("u2 -> p: the feeds add up to 0, but it likes");
+    void anIdThatNamesTwoWritesIsNoticed() {
+        List<Entry> history = with(exportOf("u1", "u2"));
+        history.add(change("us:0.1.0", "q", "s", true, V3));
+        assertThat(brokenInFeed(history)).singleElement().asString().contains("us:0.1.0 names two writes");
+    }
+
+    @Test
+    void aMissedWriteIsNoticedEvenIfALaterOneReplacesIt() {
+        String early = "0000000000000000@us/us-1/a";
+        Entry like = tap("us", "u1", "p", true, false, 0, Outcome.OK, 1, early);
+        Entry unlike = tap("us", "u1", "p", false, false, 0, Outcome.OK, 0, early + "a");
+
+        assertThat(brokenInFeed(with(like))).containsExactly("u1 -> p: follower missed the write " + early);
+        assertThat(brokenInFeed(with(like, unlike, change("us:1.1.0", "p", "u1", false, early + "a"))))
+                .as("the feed may omit a like that was taken back")
+                .isEmpty();
+    }
+
+    @Test
+    void aChangeThatTheClusterDoesNotHaveIsNoticed() {
+        assertThat(brokenInFeed(with(change("us:0.11.0", "p", "u1", false, V3))))
+                .containsExactly("u1 -> p: follower ends with no like, but the cluster has the like " + V1);
+    }
+
+    @Test
+    void anExportReplacesAllThatAFollowerHad() {
+        assertThat(brokenInFeed(with(exportOf("u1", "u2")))).isEmpty();
+        assertThat(brokenInFeed(with(exportOf("u1"))))
+                .containsExactly("u2 -> p: follower ends with no like, but the cluster has the like " + V2);
+    }
+
+    /** An export with the like of q, and these likers of p. */
+    private static Entry[] exportOf(String... likers) {
+        List<Entry> lines =
+                new ArrayList<>(List.of(new Entry.Follow("follower", true), change("", "q", "s", true, V3)));
+        for (String user : likers) {
+            lines.add(change("", "p", user, true, user.equals("u1") ? V1 : V2));
+        }
+        return lines.toArray(Entry[]::new);
     }
 
     @Test
@@ -327,6 +356,7 @@ class CheckTest {
         history.replaceAll(entry -> entry instanceof Entry.Push push && push.count() == 2
                 ? new Entry.Push("us-1", "us", "p", push.at(), 1)
                 : entry);
+        history.addAll(List.of(exportOf("u2")));
         assertThat(broken(history)).isNotEmpty();
 
         List<Entry> risked = new ArrayList<>(history);

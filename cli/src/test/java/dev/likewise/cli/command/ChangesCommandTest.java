@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The events of a node that says a page a number: e1 to e3, then e4 and e5, then e6 and so on. */
-class EventsCommandTest {
+/** The command against a node with prepared pages. */
+class ChangesCommandTest {
     private final FakeNode us = new FakeNode("us");
 
     @AfterEach
@@ -28,9 +28,9 @@ class EventsCommandTest {
                 Map.of("Likewise-Cursor", next, "Likewise-More", Boolean.toString(more)));
     }
 
-    private CommandRun events(String... arguments) {
+    private CommandRun changes(String... arguments) {
         String[] all = new String[arguments.length + 3];
-        all[0] = "events";
+        all[0] = "changes";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         all[all.length - 2] = "--url";
         all[all.length - 1] = us.url();
@@ -46,21 +46,16 @@ class EventsCommandTest {
         us.answeringOnce(page("{\"e\":1}\n{\"e\":\"ü\"}\n", "c2", true));
         us.answeringOnce(page("", "c5", true));
         us.answeringOnce(page("{\"e\":6}\n", "c6", false));
-        CommandRun run = events();
+        CommandRun run = changes();
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).containsExactly("{\"e\":1}", "{\"e\":\"ü\"}", "{\"e\":6}");
-        assertThat(queries()).containsExactly("limit=1000", "limit=1000&after=c2", "limit=1000&after=c5");
+        assertThat(run.lines())
+                .containsExactly("{\"e\":1}", "{\"e\":\"ü\"}", cursor("c2"), cursor("c5"), "{\"e\":6}", cursor("c6"));
+        assertThat(queries()).containsExactly("of=likes", "of=likes&after=c2", "of=likes&after=c5");
         assertThat(run.err()).isEmpty();
     }
 
-    @Test
-    void noMoreComeThanAskedFor() {
-        us.answeringOnce(page("{\"e\":1}\n{\"e\":2}\n", "c2", true));
-        us.answeringOnce(page("{\"e\":3}\n", "c3", true));
-        CommandRun run = events("--after", "c0", "--limit", "3", "--json");
-        assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).hasSize(3);
-        assertThat(queries()).containsExactly("limit=3&after=c0", "limit=1&after=c2");
+    private static String cursor(String cursor) {
+        return "{\"cursor\":\"" + cursor + "\"}";
     }
 
     @Test
@@ -70,11 +65,11 @@ class EventsCommandTest {
         us.answeringOnce(Reply.problem(503, "the store could not be read"));
         us.answeringOnce(page("", "c1", false));
         us.answeringOnce(page("{\"e\":2}\n", "c2", false));
-        CommandRun run = events("--follow", "--limit", "2");
-        assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-        assertThat(run.lines()).containsExactly("{\"e\":1}", "{\"e\":2}");
-        assertThat(queries().subList(1, 5)).containsOnly("limit=1&after=c1");
-        assertThat(run.err().lines()).hasSize(2);
+        us.answeringOnce(Reply.problem(410, "this ends the test"));
+        CommandRun run = changes("--follow", "--of", "counts");
+        assertThat(run.lines()).containsExactly("{\"e\":1}", cursor("c1"), "{\"e\":2}", cursor("c2"));
+        assertThat(queries().subList(1, 5)).containsOnly("of=counts&after=c1");
+        assertThat(run.err().lines()).hasSize(3);
         assertThat(run.err()).contains("trying again", "is there again");
     }
 
@@ -82,35 +77,34 @@ class EventsCommandTest {
     void withoutFollowingAnOutageEndsIt() {
         us.answeringOnce(page("{\"e\":1}\n", "c1", true));
         us.answeringOnce(Reply.problem(503, "the store could not be read"));
-        CommandRun run = events();
+        CommandRun run = changes();
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.lines()).hasSize(1);
+        assertThat(run.lines()).hasSize(2);
     }
 
     @Test
     void aNodeThatWasNeverThereIsSaidSo() {
         us.close();
-        assertThat(events("--follow").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(changes("--follow").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
 
     @Test
     void whatIsGoneIsExplained() {
         us.answeringOnce(page("{\"e\":1}\n", "c1", false));
-        Reply gone = Reply.problem(410, "after: record 7 of shard 2 is not kept any more");
-        us.answeringOnce(new Reply(gone.status(), gone.contentType(), gone.body(), Map.of("Likewise-Cursor", "c9")));
-        CommandRun run = events("--follow");
+        us.answeringOnce(Reply.problem(410, "after: record 7 of shard 2 is not kept any more"));
+        CommandRun run = changes("--follow");
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.lines()).hasSize(1);
+        assertThat(run.lines()).hasSize(2);
         assertThat(run.err())
-                .isEqualTo("likewise: " + us.url()
-                        + " has that no more (410: after: record 7 of shard 2 is not kept any more): begin again with"
-                        + " --after c9\n");
+                .isEqualTo(
+                        "likewise: " + us.url()
+                                + " has that no more (410: after: record 7 of shard 2 is not kept any more):"
+ + " give another --url, or start again with an export\n");
     }
 
     @Test
     void whatCannotBeIsWrongUse() {
-        assertThat(events("--limit", "0").exitCode()).isEqualTo(ExitCode.USAGE);
-        CommandRun two = events("--url", "http://127.0.0.1:1");
+        CommandRun two = changes("--url", "http://127.0.0.1:1");
         assertThat(two.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(two.err()).contains("expected: one");
     }
@@ -118,6 +112,6 @@ class EventsCommandTest {
     @Test
     void somethingElseThatAnswersIsNoNode() {
         us.answeringOnce(Reply.json("{}"));
-        assertThat(events().exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(changes().exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     }
 }

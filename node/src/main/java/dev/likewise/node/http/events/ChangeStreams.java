@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The clients that follow the events. Ten times a second each follower checks on its event loop whether the log has
- * grown, which compares one number for each shard. So followers add no work to a tap.
+ * The open streams of {@code /v1/changes}. Ten times a second each stream checks on its event loop whether there may be
+ * new changes, so streams add no work to a tap.
  */
-public final class EventHub implements AutoCloseable {
+public final class ChangeStreams implements AutoCloseable {
     private static final long POLL_MILLIS = 100;
     private static final long BEAT_MILLIS = 15_000;
     private static final int RETRY_SECONDS = 5;
@@ -29,7 +29,7 @@ public final class EventHub implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-events"));
 
     /** Call {@link #start} next. */
-    public EventHub(int followersMax) {
+    public ChangeStreams(int followersMax) {
         this.followersMax = followersMax;
     }
 
@@ -43,34 +43,34 @@ public final class EventHub implements AutoCloseable {
 
     /** The followers on one event loop. */
     private static final class Followers {
-        private final LoopMembers<EventFollower> here;
-        private final LoopMembers<EventFollower>.Round polls;
-        private final LoopMembers<EventFollower>.Round beats;
+        private final LoopMembers<ChangeStream> here;
+        private final LoopMembers<ChangeStream>.Round polls;
+        private final LoopMembers<ChangeStream>.Round beats;
 
         Followers(ScheduledExecutorService loop) {
             here = new LoopMembers<>(loop);
-            polls = here.round(EventFollower::poll);
-            beats = here.round(EventFollower::beat);
+            polls = here.round(ChangeStream::poll);
+            beats = here.round(ChangeStream::beat);
         }
     }
 
     /** @throws ProblemException 503 if there is no room for another follower */
     void requireRoom() {
         if (following.get() >= followersMax) {
-            throw new ProblemException(ProblemType.OVERLOADED, "too many clients follow the events")
+            throw new ProblemException(ProblemType.OVERLOADED, "too many clients follow the changes")
                     .retryAfter(RETRY_SECONDS)
                     .shed(ShedReason.FOLLOWERS);
         }
     }
 
     /** Adds a follower. Call on its event loop. */
-    void enter(EventFollower follower) {
+    void enter(ChangeStream follower) {
         following.incrementAndGet();
         loops.computeIfAbsent(follower.loop(), Followers::new).here.enter(follower);
     }
 
     /** Removes a follower. Call on its event loop. */
-    void leave(EventFollower follower) {
+    void leave(ChangeStream follower) {
         following.decrementAndGet();
         loops.get(follower.loop()).here.leave(follower);
     }

@@ -1,0 +1,115 @@
+package dev.likewise.cli.command;
+
+import dev.likewise.cli.client.NodeClient;
+import dev.likewise.cli.client.NodeClient.EventsPage;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Output;
+import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.json.JsonText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code likewise changes}. */
+@Command(
+        name = "changes",
+        description =
+                "Prints the changes of the whole cluster, one JSON object per line. Any node or gateway serves them.",
+        footer = {
+            "",
+            "A line holds a state, not a difference. Each page is followed by a line with only a cursor, which is valid"
+                    + " at every node. To continue later, pass the last cursor that you handled to --after.",
+            "",
+            "--follow waits for a node that restarts, and neither misses nor repeats changes. If the node no longer has"
+                    + " the changes after the cursor, the command exits with status 4: ask another node, or start again"
+                    + " with 'likewise export'.",
+            "",
+            "Examples:",
+            "  likewise changes",
+            "  likewise changes --follow --after end",
+            "  likewise changes --of counts --follow --after end --url http://127.0.0.1:8081"
+        })
+public final class ChangesCommand extends ClientCommand {
+    @Option(
+            names = "--after",
+            paramLabel = "CURSOR",
+            description = "Start after this cursor, which this command or 'likewise export' has printed; 0 for the"
+                    + " very first change (the default), end for new changes only.")
+    String after;
+
+    @Option(
+            names = "--of",
+            paramLabel = "WHAT",
+            defaultValue = "likes",
+            description = "What to print: likes, counts or everything (default: likes).")
+    String of;
+
+    @Option(names = "--follow", description = "Keep printing new changes until Ctrl-C.")
+    boolean follow;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            defaultValue = "500ms",
+            description = "How often to look for more with --follow (default: 500ms).")
+    Duration every;
+
+    private boolean isAway;
+
+    public ChangesCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(Output output) {
+        List<NodeClient> nodes = nodes();
+        if (nodes.size() > 1) {
+            throw Failure.usage("--url: " + nodes.size() + " of them (expected: one)");
+        }
+        NodeClient node = nodes.get(0);
+        Who who = who();
+        Optional<String> from = Optional.ofNullable(after);
+        EventsPage page = node.lines(who, "changes", of, from);
+        while (true) {
+            page.lines().forEach(shell.out()::println);
+            if (!from.equals(Optional.of(page.next()))) {
+                shell.out().println(JsonText.of(Map.of("cursor", page.next())));
+            }
+            boolean readerLeft = shell.out().checkError();
+            if (readerLeft || !(follow || page.more()) || Thread.currentThread().isInterrupted()) {
+                return ExitCode.OK;
+            }
+            if (!page.more()) {
+                shell.time().pause(every);
+            }
+            from = Optional.of(page.next());
+            page = next(node, who, page.next(), output);
+        }
+    }
+
+    /** The next page. While a followed node is unavailable, this is an empty page with the same cursor. */
+    private EventsPage next(NodeClient node, Who who, String cursor, Output output) {
+        try {
+            EventsPage next = node.lines(who, "changes", of, Optional.of(cursor));
+            if (isAway) {
+                isAway = false;
+                output.note(node.url() + " is there again");
+            }
+            return next;
+        } catch (Failure e) {
+            if (!follow || !e.isTemporary()) {
+                throw e;
+            }
+            if (!isAway) {
+                isAway = true;
+                output.note(e.getMessage() + "; trying again");
+            }
+            return new EventsPage(List.of(), cursor, false);
+        }
+    }
+}

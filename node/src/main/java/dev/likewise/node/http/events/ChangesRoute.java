@@ -1,0 +1,97 @@
+package dev.likewise.node.http.events;
+
+import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.HeaderBlock;
+import dev.likewise.node.http.server.Media;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.Request;
+import dev.likewise.node.http.server.Responder;
+import dev.likewise.node.http.server.Response;
+import dev.likewise.node.http.server.Route;
+import dev.likewise.node.http.server.RouteSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** {@code GET /v1/changes} at a node or at a gateway: one page, or all pages as a stream of server-sent events. */
+public final class ChangesRoute implements Route {
+    private static final String LAST_EVENT_ID = "Last-Event-ID";
+
+    /** The largest {@code limit} of a stream's pages. A client that stops reading holds one such page in memory. */
+    private static final int STREAM_LIMIT_MAX = 500;
+
+    private static final HeaderBlock EVENTS = HeaderBlock.of(
+            "Content-Type", "text/event-stream",
+            "Cache-Control", "no-store, no-transform",
+            "Vary", "Accept, Authorization",
+            // Without this header, nginx buffers the events.
+            "X-Accel-Buffering", "no");
+
+    private final Source source;
+    private final LongSupplier progress;
+    private final ChangeStreams streams;
+    private final Services services;
+
+    /** Reads the pages. */
+    @FunctionalInterface
+    public interface Source {
+        /**
+         * Blocks. The caller's scope is already checked.
+         *
+         * @param query for a stream, it has the stream's current cursor and not that of the request
+         * @throws ProblemException 400 for an invalid cursor, 410 if the feed cannot continue from it
+         */
+        ChangesPage read(Request request, FeedQuery query);
+    }
+
+    private ChangesRoute(Source source, LongSupplier progress, ChangeStreams streams, Services services) {
+        this.source = source;
+        this.progress = progress;
+        this.streams = streams;
+        this.services = services;
+    }
+
+    /**
+     * The line of the routing table.
+     *
+     * @param progress a number that changes whenever the source may have new changes; must not block
+     */
+    public static RouteSpec spec(Source source, LongSupplier progress, ChangeStreams streams, Services services) {
+        return RouteSpec.get(FeedQuery.CHANGES, Media.NDJSON, new ChangesRoute(source, progress, streams, services));
+    }
+
+    @Override
+    public List<Media> alternatives() {
+        return List.of(Media.EVENTS);
+    }
+
+    @Override
+    public void handle(Request request, Responder responder) {
+        FeedQuery query = FeedQuery.of(request);
+        String lastEventId = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
+        services.credentials().requireScope(request, query.of().scope());
+        if (!wantsStream(request)) {
+            services.respondFromDisk(
+                    responder, () -> source.read(request, query).response());
+            return;
+        }
+        streams.requireRoom();
+        int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
+        Function<String, ChangesPage> pages =
+                after -> source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty()));
+        // A client reconnects to the original URL, and sends its position in the header.
+        String first =
+                lastEventId == null || lastEventId.isEmpty() ? query.after().orElse(FeedQuery.START) : lastEventId;
+        // The first page is read before the response begins, so that a refused cursor gets its status code.
+        services.respondFromDisk(
+                responder,
+                () -> Response.stream(
+                        EVENTS, new ChangeStream(streams, services, request, pages, progress, pages.apply(first))));
+    }
+
+    private static boolean wantsStream(Request request) {
+        boolean asked = request.names(Media.EVENTS) && !request.names(Media.NDJSON);
+        return asked || !request.accepts(Media.NDJSON);
+    }
+}

@@ -1,0 +1,278 @@
+package dev.likewise.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.http.auth.TestTokens;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code /v1/changes} as server-sent events. */
+// A thread of its own, as one that waits for a socket is not interrupted.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ChangeStreamTest {
+    private static final String[] STREAM = {"Accept", "text/event-stream"};
+
+    private final RunningNode running = new RunningNode();
+
+    /** The changes up to a checkpoint, and its id. */
+    private record Page(List<Map<String, Object>> changes, String cursor) {
+        List<Object> each(String member) {
+            return changes.stream().map(change -> change.get(member)).toList();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        running.close();
+    }
+
+    private void likeSome(int users) {
+        for (int i = 0; i < users; i++) {
+            running.like("p" + i, "u" + i);
+        }
+    }
+
+    @Test
+    void onlyWhoHasTheScopeReads() {
+        try (RunningNode strict = TestNodes.withTokens()) {
+            assertThat(strict.get("/v1/changes").statusCode()).isEqualTo(401);
+            String other = "Bearer " + TestTokens.forEver("u1", "inspect");
+            assertThat(strict.get("/v1/changes", "Authorization", other).statusCode())
+                    .isEqualTo(403);
+            String right = "Bearer " + TestTokens.forEver("u1", "inspect events:read");
+            assertThat(strict.get("/v1/changes", "Authorization", right).statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "text/event-stream",
+                "text/*",
+                "application/x-ndjson;q=0, */*",
+                "text/event-stream, application/json"
+            })
+    void whoAsksForEventsFollows(String accept) {
+        try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "", "Accept", accept)) {
+            assertThat(follower.next()).startsWith("retry: ");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*/*", "application/*", "application/x-ndjson, text/event-stream"})
+    void othersGetLines(String accept) {
+        assertThat(running.get("/v1/changes", "Accept", accept).headers().firstValue("content-type"))
+                .contains("application/x-ndjson");
+    }
+
+    private EventWatcher follow(EventWatcher.Version version, String query, String... headers) {
+        String[] all = headers.length > 0 ? headers : STREAM;
+        return version.watch(running.http.httpAddress(), "/v1/changes" + query, all);
+    }
+
+    private static String data(String event) {
+        return event.substring(event.indexOf("data: ") + 6).strip();
+    }
+
+    private static Page nextPage(Supplier<String> events) {
+        List<Map<String, Object>> changes = new ArrayList<>();
+        while (true) {
+            String event = events.get();
+            assertThat(event).as("the next event").isNotNull();
+            if (event.startsWith("id: ")) {
+                assertThat(event).contains("\nevent: checkpoint\ndata: {\"more\":");
+                return new Page(changes, event.substring(4, event.indexOf('\n')));
+            }
+            if (!event.startsWith("retry: ")) {
+                assertThat(event).startsWith("event: change\ndata: ");
+                changes.add(TestJson.object(data(event)));
+            }
+        }
+    }
+
+    /** Reads whole pages until they have this many changes. */
+    private static Page next(Supplier<String> events, int count) {
+        List<Map<String, Object>> changes = new ArrayList<>();
+        Page page;
+        do {
+            page = nextPage(events);
+            changes.addAll(page.changes());
+        } while (changes.size() < count);
+        return new Page(changes, page.cursor());
+    }
+
+    /** Reads to the end of a stream, whose last event must be a problem. */
+    private static String finalProblem(EventWatcher follower) {
+        List<String> rest =
+                Stream.generate(follower::next).takeWhile(Objects::nonNull).toList();
+        assertThat(rest).noneMatch(event -> event.contains("event: change"));
+        assertThat(rest).last().asString().startsWith("event: problem\n");
+        return data(rest.get(rest.size() - 1));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void streamDeliversNewChangesAndResumesFromLastEventId(EventWatcher.Version version) {
+        likeSome(3);
+        Page later;
+        try (EventWatcher follower = follow(version, "?limit=2")) {
+            assertThat(next(follower::next, 3).each("post")).containsExactlyInAnyOrder("p0", "p1", "p2");
+            running.like("later", "u");
+            later = next(follower::next, 1);
+        }
+        assertThat(later.each("post")).containsExactly("later");
+        await().until(() -> running.http.followers() == 0);
+        running.like("missed", "u");
+        try (EventWatcher follower =
+                follow(version, "?after=0", "Accept", "text/event-stream", "Last-Event-ID", later.cursor())) {
+            assertThat(nextPage(follower::next).each("post")).containsExactly("missed");
+        }
+    }
+
+    @Test
+    void streamFromTheEndBeginsWithACheckpointThatPagesAcceptToo() {
+        likeSome(1);
+        Page first;
+        try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "?after=end")) {
+            first = nextPage(follower::next);
+        }
+        running.like("missed", "u");
+
+        assertThat(first.changes()).isEmpty();
+        assertThat(running.get("/v1/changes?after=" + first.cursor()).body().lines())
+                .singleElement()
+                .asString()
+                .contains("\"missed\"");
+    }
+
+    @Test
+    void countsAndAllRegistersAreStreamedToo() {
+        try (EventWatcher counts = follow(EventWatcher.Version.HTTP_1_1, "?of=counts");
+                EventWatcher everything = follow(EventWatcher.Version.HTTP_1_1, "?of=everything")) {
+            running.send("PUT", "/v1/me/shares/p", "u", "");
+            running.like("p", "u");
+
+            assertThat(next(counts::next, 1).changes()).containsExactly(Map.of("post", "p", "count", 1L));
+            assertThat(next(everything::next, 2).each("member")).contains("u");
+        }
+    }
+
+    @Test
+    void clientThatDoesNotReadCostsAPageAndMissesNothing() {
+        int likes = 200;
+        likeSome(likes);
+        try (Http2Client slow = Http2Client.to(running.http.httpAddress()).withWindow(300)) {
+            int stream = slow.request("GET", "/v1/changes?limit=10", "accept", "text/event-stream");
+            await().until(() -> running.http.followers() == 1);
+            try (EventWatcher other = follow(EventWatcher.Version.HTTP_1_1, "")) {
+                assertThat(next(other::next, likes).changes()).hasSize(likes);
+            }
+            await().until(() -> running.http.followers() == 1);
+            // Without back-pressure the slow stream would read all its 20 pages.
+            await().during(Duration.ofMillis(300)).until(() -> running.node.events.asked.get() < 10);
+
+            slow.window(stream, 1_000_000);
+            slow.window(0, 1_000_000);
+            assertThat(next(() -> slow.nextEvent(stream), likes).each("user"))
+                    .hasSize(likes)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void streamWhoseCursorIsTrimmedEndsWithTheProblem(EventWatcher.Version version) {
+        likeSome(1);
+        String last;
+        try (EventWatcher follower = follow(version, "")) {
+            last = next(follower::next, 1).cursor();
+            // Both happen between two reads of the stream.
+            synchronized (running.node.events) {
+                Givens.everyKindOfRegister(running);
+                running.node.events.trimAll();
+            }
+            assertThat(finalProblem(follower)).contains("/problems/events-gone", "\"status\":410");
+        }
+        assertThat(running.get("/v1/changes", "Accept", "text/event-stream", "Last-Event-ID", last)
+                        .statusCode())
+                .isEqualTo(410);
+    }
+
+    @Test
+    void idleStreamEndsWhenItsNodeNoLongerHasAllUsers() {
+        try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "")) {
+            nextPage(follower::next);
+            await().until(() -> running.node.events.asked.get() >= 2);
+            Givens.twoCells(running);
+            assertThat(finalProblem(follower)).contains("/problems/misdirected");
+        }
+    }
+
+    @Test
+    void streamEndsWhenItsTokenExpires() {
+        try (RunningNode strict = TestNodes.withTokens()) {
+            Map<String, Object> claims = TestTokens.claims("u1");
+            claims.put("scope", "events:read");
+            claims.put("exp", System.currentTimeMillis() / 1_000 + 2);
+            try (EventWatcher follower = EventWatcher.Version.HTTP_1_1.watch(
+                    strict.http.httpAddress(),
+                    "/v1/changes",
+                    "Accept",
+                    "text/event-stream",
+                    "Authorization",
+                    "Bearer " + TestTokens.hs256(claims))) {
+                assertThat(finalProblem(follower)).contains("\"status\":401");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readThatFailsIsMadeUpFor(EventWatcher.Version version) {
+        try (EventWatcher follower = follow(version, "")) {
+            assertThat(follower.next()).startsWith("retry: ");
+            Givens.unreadable(running);
+            int before = running.node.events.asked.get();
+            running.like("p", "u");
+            await().until(() -> running.node.events.asked.get() > before);
+            assertThat(running.get("/v1/changes").statusCode()).isEqualTo(503);
+            running.node.readFault = null;
+            assertThat(next(follower::next, 1).each("post")).containsExactly("p");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void nodeThatStopsEndsIt(EventWatcher.Version version) throws Exception {
+        try (EventWatcher follower = follow(version, "")) {
+            nextPage(follower::next);
+            assertThat(running.http.drain()).isTrue();
+            assertThat(follower.next()).isNull();
+            assertThat(running.http.followers()).isZero();
+        }
+    }
+
+    @Test
+    void tooManyAreTurnedAwayAndPagesAreNot() {
+        try (RunningNode small = TestNodes.withoutFollowers()) {
+            HttpResponse<String> away = small.get("/v1/changes", "Accept", "text/event-stream");
+            assertThat(away.statusCode()).isEqualTo(503);
+            assertThat(away.headers().firstValue("Retry-After")).isPresent();
+            assertThat(small.get("/v1/changes").statusCode()).isEqualTo(200);
+        }
+    }
+}

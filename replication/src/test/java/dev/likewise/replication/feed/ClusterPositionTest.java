@@ -1,0 +1,40 @@
+package dev.likewise.replication.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.likewise.replication.feed.ClusterPosition.Mark;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class ClusterPositionTest {
+    private static final List<Mark> MARKS =
+            List.of(new Mark(127, 'a'), new Mark(128, 'b'), new Mark(Long.MAX_VALUE, Character.MAX_VALUE));
+    private static final ClusterPosition POSITION =
+            new ClusterPosition(new TreeMap<>(Map.of(-1L, MARKS)), new TreeSet<>(Set.of(7L)), 42);
+
+    @Test
+    void positionSurvivesEncoding() {
+        assertThat(ClusterPosition.readFrom(ByteBuffer.wrap(POSITION.toBytes()), MARKS.size()))
+                .isEqualTo(POSITION);
+    }
+
+    @Test
+    void truncatedBytesAndEndlessNumbersAreRefused() {
+        byte[] bytes = POSITION.toBytes();
+        for (int length = 0; length < bytes.length; length++) {
+            ByteBuffer truncated = ByteBuffer.wrap(bytes, 0, length);
+            assertThatIllegalArgumentException().isThrownBy(() -> ClusterPosition.readFrom(truncated, MARKS.size()));
+        }
+        Arrays.fill(bytes, (byte) -1);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ClusterPosition.readFrom(ByteBuffer.wrap(bytes), MARKS.size()))
+                .withMessageContaining("does not end");
+    }
+}

@@ -96,10 +96,9 @@ class ChangesCommandTest {
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.lines()).hasSize(2);
         assertThat(run.err())
-                .isEqualTo(
-                        "likewise: " + us.url()
-                                + " has that no more (410: after: record 7 of shard 2 is not kept any more):"
- + " give another --url, or start again with an export\n");
+                .isEqualTo("likewise: " + us.url()
+                        + " has that no more (410: after: record 7 of shard 2 is not kept any more):"
+                        + " give another --url, or start again with an export\n");
     }
 
     @Test

@@ -296,10 +296,10 @@ class DivisionTest {
         awaitApart("p");
         assertThat(liked).hasSize(420);
         for (String name : List.of("eu-a", "eu-b")) {
-            URI events = URI.create(
-                    "http://127.0.0.1:" + nodes.get(name).httpAddress().getPort() + "/v1/changes?cell="
+            URI export = URI.create(
+                    "http://127.0.0.1:" + nodes.get(name).httpAddress().getPort() + "/v1/export?cell="
                             + nodes.get(name).cell().name());
-            try (InputStream in = events.toURL().openStream()) {
+            try (InputStream in = export.toURL().openStream()) {
                 assertThat(new String(in.readAllBytes(), UTF_8))
                         .contains("\"liked\":true")
                         .doesNotContain("\"liked\":false");

@@ -103,7 +103,6 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
     final AtomicReference<Runnable> afterLook = new AtomicReference<>(() -> {});
 
     final AtomicInteger failedReads = new AtomicInteger();
-    volatile ReplicaId self = SELF;
     volatile boolean likesInMemory;
     volatile RuntimeException readFault;
     volatile Blocking beforeReads = () -> {};
@@ -394,7 +393,7 @@ final class FakeNode implements Taps, Reads, Receipts, Siblings, NodeView {
 
     @Override
     public ReplicaId self() {
-        return self;
+        return SELF;
     }
 
     @Override

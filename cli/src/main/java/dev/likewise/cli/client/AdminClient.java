@@ -1,6 +1,6 @@
 package dev.likewise.cli.client;
 
-import dev.likewise.cli.client.NodeClient.EventsPage;
+import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.node.api.AuditReport;
@@ -268,13 +268,13 @@ public final class AdminClient implements AutoCloseable {
      * @param cell the node's cell; empty if its cluster is no cell
      * @param after the cursor of the previous page; empty for the first page
      */
-    public EventsPage export(String of, boolean unsynced, String cell, Optional<String> after) {
+    public FeedPage export(String of, boolean unsynced, String cell, Optional<String> after) {
         HttpCall call = get("v1", "export").withQuery("of", of).withQuery("unsynced", Boolean.toString(unsynced));
         if (!cell.isEmpty()) {
             call.withQuery("cell", cell);
         }
         after.ifPresent(cursor -> call.withQuery("after", cursor));
-        return caller.sendForText(call, EventsPage::of);
+        return caller.sendForText(call, FeedPage::of);
     }
 
     /**

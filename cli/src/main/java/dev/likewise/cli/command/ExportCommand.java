@@ -4,7 +4,7 @@ import dev.likewise.cli.client.Answer;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
-import dev.likewise.cli.client.NodeClient.EventsPage;
+import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.MergedRegisters.Lines;
@@ -84,7 +84,7 @@ public final class ExportCommand extends ClientCommand {
             names = "--of",
             paramLabel = "WHAT",
             description = "Export for a consumer of the changes: likes, counts or everything. Writes"
-                    + " NDJSON, and prints the cursor from which 'likewise events --of' goes on.")
+                    + " NDJSON, and prints the cursor from which 'likewise changes --of' goes on.")
     String of;
 
     @Option(
@@ -126,7 +126,7 @@ public final class ExportCommand extends ClientCommand {
 
     @FunctionalInterface
     private interface Part {
-        EventsPage page(String of, Optional<String> after);
+        FeedPage page(String of, Optional<String> after);
     }
 
     /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
@@ -173,9 +173,9 @@ public final class ExportCommand extends ClientCommand {
         boolean progress = output.progressWanted() && (isToFile() || !shell.outIsTerminal());
         String cursor = "";
         for (Part part : source.parts()) {
-            EventsPage page = null;
+            FeedPage page = null;
             do {
-                Optional<String> after = Optional.ofNullable(page).map(EventsPage::next);
+                Optional<String> after = Optional.ofNullable(page).map(FeedPage::next);
                 page = patiently(() -> part.page(what, after), output);
                 writer.write(page.lines());
                 lines += page.lines().size();
@@ -193,7 +193,7 @@ public final class ExportCommand extends ClientCommand {
         String cursor = write(begun, out -> read(source, of, page -> copy(page, out), output));
         ExportedForConsumer done = new ExportedForConsumer(file.toString(), lines, cursor);
         String summary = "exported " + Text.count(done.lines(), "line") + "; go on with '" + Shell.program()
-                + " events --of " + of + " --follow --after " + done.cursor() + "'";
+                + " changes --of " + of + " --follow --after " + done.cursor() + "'";
         return report(done, summary, output);
     }
 

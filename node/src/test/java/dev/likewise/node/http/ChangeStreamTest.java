@@ -257,6 +257,27 @@ class ChangeStreamTest {
         }
     }
 
+    @Test
+    void streamEndsWithTheProblemIfReadsKeepFailing() {
+        try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "")) {
+            nextPage(follower::next);
+            Givens.unreadable(running);
+
+            // Not a heartbeat, which would claim that the client has all changes.
+            assertThat(follower.next()).startsWith("event: problem\n").contains("\"status\":503");
+            assertThat(follower.next()).isNull();
+        }
+    }
+
+    @Test
+    void idleStreamRepeatsItsCheckpointAsAHeartbeat() {
+        try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "")) {
+            Page first = nextPage(follower::next);
+
+            assertThat(nextPage(follower::next)).isEqualTo(first);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void nodeThatStopsEndsIt(EventWatcher.Version version) throws Exception {

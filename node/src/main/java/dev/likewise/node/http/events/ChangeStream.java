@@ -28,6 +28,9 @@ final class ChangeStream implements StreamedBody {
     /** A retirement or a division invalidates a cursor without any progress, so an idle stream reads once a second. */
     private static final int IDLE_POLLS_MAX = 10;
 
+    /** About three seconds of retries, after which the client should use another node. */
+    private static final int FAILED_READS_MAX = 30;
+
     private static final byte[] CHANGE = JsonBytes.ascii("event: change\ndata: ");
     private static final byte[] END = JsonBytes.ascii("\n\n");
     private static final int USUAL_BYTES = 256;
@@ -47,6 +50,7 @@ final class ChangeStream implements StreamedBody {
     private long progressRead = -1;
 
     private int idlePolls;
+    private int failedReads;
     private boolean reading;
     private boolean ended;
 
@@ -108,8 +112,15 @@ final class ChangeStream implements StreamedBody {
         } catch (ProblemException e) {
             loop().execute(() -> end(e));
         } catch (RuntimeException e) {
-            LOG.debug("Changes could not be read; the next poll tries again", e);
-            loop().execute(() -> reading = false);
+            loop().execute(() -> failed(e));
+        }
+    }
+
+    private void failed(RuntimeException cause) {
+        reading = false;
+        if (++failedReads >= FAILED_READS_MAX) {
+            LOG.warn("ending a stream of changes after {} failed reads", failedReads, cause);
+            end(new ProblemException(ProblemType.NOT_READABLE, "the changes cannot be read here; use another node"));
         }
     }
 
@@ -122,6 +133,7 @@ final class ChangeStream implements StreamedBody {
         page = read;
         progressRead = progressBefore;
         idlePolls = 0;
+        failedReads = 0;
         reading = false;
         if (hasNews) {
             send();

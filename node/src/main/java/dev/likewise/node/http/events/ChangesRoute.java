@@ -78,8 +78,8 @@ public final class ChangesRoute implements Route {
         }
         streams.requireRoom();
         int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
-        Function<String, ChangesPage> pages =
-                after -> source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty(), false));
+        Function<String, ChangesPage> pages = after ->
+                source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty(), false));
         // A client reconnects to the original URL, and sends its position in the header.
         String first =
                 lastEventId == null || lastEventId.isEmpty() ? query.after().orElse(FeedQuery.START) : lastEventId;

@@ -10,6 +10,7 @@ import dev.likewise.node.Node;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code view}, the viewers in {@code count}, and {@code trending}, against a real node. */
+@Slow
 class AudienceCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

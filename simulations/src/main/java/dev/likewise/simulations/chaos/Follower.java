@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.check.Entry;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Follows {@code /v1/changes} from the first change as {@code docs/events.md} describes, and moves to the next node after
@@ -20,7 +23,7 @@ import java.util.concurrent.Flow;
 final class Follower {
     private static final long PAUSE_MILLIS = 200;
     private static final int STREAM_PAUSES = 10;
-    private static final int DRAIN_FAILURES_MAX = 150;
+    private static final Duration DRAIN_RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private final Stage stage;
     private final String name;
@@ -65,20 +68,26 @@ final class Follower {
     }
 
     /** Reads to the end of the feed of a converged cluster. */
-    void drain() throws InterruptedException {
-        int failures = 0;
-        for (Result result = page(); result != Result.END; result = page()) {
-            if (result == Result.FAILED) {
-                if (++failures == DRAIN_FAILURES_MAX) {
-                    stage.recorder()
-                            .add(new Entry.Trouble(
-                                    name + " cannot read the feed to its end",
-                                    stage.recorder().now()));
-                    return;
-                }
-                Thread.sleep(PAUSE_MILLIS);
+    void drain() {
+        try {
+            while (pageWithRetries() != Result.END) {
+                // Each page has moved the cursor.
             }
+        } catch (ConditionTimeoutException e) {
+            stage.recorder()
+                    .add(new Entry.Trouble(
+                            name + " cannot read the feed to its end",
+                            stage.recorder().now()));
         }
+    }
+
+    private Result pageWithRetries() {
+        return Awaitility.await()
+                .atMost(DRAIN_RETRY_TIMEOUT)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(PAUSE_MILLIS))
+                .until(this::page, result -> result != Result.FAILED);
     }
 
     /** Reads one page of the changes or of the export. */

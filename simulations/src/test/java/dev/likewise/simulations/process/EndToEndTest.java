@@ -63,7 +63,7 @@ class EndToEndTest {
     /** The long timeouts keep a busy machine from looking like a failed sibling. */
     private static NodeProcess node(String region, String name) {
         return new NodeProcess(home, region, name)
-                .with("--chaos=true", "--shards=4", "--heartbeat=200ms", "--redial-max=200ms")
+                .with("--chaos=true", "--shards=4", "--heartbeat=200ms")
                 .with("--acks-timeout=2s", "--forward-timeout=2s");
     }
 

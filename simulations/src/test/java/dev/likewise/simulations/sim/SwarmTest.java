@@ -3,6 +3,7 @@ package dev.likewise.simulations.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.simulations.sim.Simulation.Course;
+import dev.likewise.testkit.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ class SwarmTest {
     }
 
     @Test
+    @Slow
     void sameSeedIsTheSameSchedule() {
         for (long seed = 1; seed <= 10; seed++) {
             assertThat(digest(seed, true)).as("seed %s", seed).isEqualTo(digest(seed, false));

@@ -407,6 +407,7 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:all,-processing${lint.newer}</arg>
               <arg>${werror.arg}</arg>
@@ -624,6 +625,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <proc combine.self="override"/>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

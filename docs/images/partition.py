@@ -42,8 +42,8 @@ def record(nodes):
                 call("PUT", link, {"state": "cut"}) if partitioned else call("DELETE", link)
         for _ in range(rng.randint(1, 3) if now < LAST_LIKE else 0):
             likers += 1
-            regions = [rng.choice(list(COLORS))]
-            if partitioned and regions != [ISOLATED] and rng.random() < 0.4:
+            regions = rng.choices(list(COLORS), weights=(3, 3, 1))
+            if partitioned and regions != [ISOLATED] and rng.random() < 0.3:
                 regions.append(ISOLATED)
             for region in regions:
                 url = f"{nodes[region]['http']}/v1/posts/sunrise/likes"
@@ -65,8 +65,8 @@ def draw(samples):
     axes.plot(times, [sample["plain"] for sample in samples], "--", color="#6b7280")
     for (region, color), width in zip(COLORS.items(), (5, 3, 1.6)):
         axes.plot(times, [sample[region] for sample in samples], color=color, linewidth=width, label=region)
-    axes.text(END, last["plain"] + 6, f"a plain PN-counter: {last['plain']}", ha="right", color="#4b5563")
-    axes.text(END, last["likers"] - 10, f"all regions: {last['likers']},\nthe exact count", ha="right", va="top", weight="bold")
+    axes.text(END, last["plain"] * 1.04, f"a plain PN-counter: {last['plain']}", ha="right", color="#4b5563")
+    axes.text(END, last["likers"] * 0.93, f"all regions: {last['likers']},\nthe exact count", ha="right", va="top", weight="bold")
     axes.set(xlim=(0, END), ylim=(0, last["plain"] * 1.2), xlabel="seconds", ylabel="likes")
     axes.spines[["top", "right"]].set_visible(False)
     axes.legend(loc="upper left", frameon=False)

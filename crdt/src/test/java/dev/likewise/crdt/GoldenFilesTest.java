@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * The bytes that must stay readable. A line that changes is a change of format: it needs a new {@link Canonical#VERSION}
- * that reads both. Lines may be added; {@code mvn -pl crdt test -Dtest=GoldenFilesTest -Dgolden.write=true} writes all
+ * that reads both. Lines may be added; {@code mvn -pl crdt -am test -Dtest=GoldenFilesTest -Dgolden.write=true} writes all
  * files anew, and refuses to where {@code CI=true} is set.
  */
 class GoldenFilesTest {

@@ -104,7 +104,6 @@ public final class Property {
     private String replay(long seed) {
         // Tests run with their module's folder as the working directory.
         String module = String.valueOf(Path.of("").toAbsolutePath().getFileName());
-        String built = module.equals("crdt") ? "" : " -am";
-        return "replay: mvn -pl " + module + built + " test -Dtest=" + test + " -Dseed=" + seed;
+        return "replay: mvn -pl " + module + " -am test -Dtest=" + test + " -Dseed=" + seed;
     }
 }

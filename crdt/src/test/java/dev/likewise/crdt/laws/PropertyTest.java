@@ -30,7 +30,7 @@ class PropertyTest {
                 }))
                 .isInstanceOf(AssertionError.class)
                 .hasMessage("seed 1 fails: java.lang.IllegalStateException: broken\n"
-                        + "replay: mvn -pl crdt test -Dtest=SomeTest#someLaw -Dseed=1");
+                        + "replay: mvn -pl crdt -am test -Dtest=SomeTest#someLaw -Dseed=1");
     }
 
     @Test

@@ -23,7 +23,7 @@ final class ConfigurationDocument {
             # Configuration
 
             <!-- Written by ConfigurationDocument: change Settings.java, then run
-                 mvn -pl crdt,replication,node test -Dtest=ConfigurationDocumentTest -Dtest.args=-Dregenerate=true -->
+                 mvn -pl node -am test -Dtest=ConfigurationDocumentTest -Dtest.args=-Dregenerate=true -->
 
             There are three ways to give a setting. The first that gives it wins:
 

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /**
  * The parts of the node that the HTTP side uses.
  *
- * @param events this replica's own log
+ * @param events the logs of all origins
  * @param faults present only in development and chaos modes
  * @param config the effective settings by name, with secrets masked
  * @param clock for {@code Date} and the uptime; never for versions

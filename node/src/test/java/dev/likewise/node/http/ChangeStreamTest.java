@@ -290,6 +290,24 @@ class ChangeStreamTest {
     }
 
     @Test
+    void burstOfClientsCannotExceedTheLimit() {
+        int limit = TestSettings.usual().followersMax();
+        List<RawClient> clients = new ArrayList<>();
+        try {
+            // No stream can begin before all requests have been sent.
+            synchronized (running.node.events) {
+                for (int i = 0; i < limit + 20; i++) {
+                    clients.add(running.raw()
+                            .send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n"));
+                }
+            }
+            await().during(Duration.ofMillis(500)).until(() -> running.http.followers() == limit);
+        } finally {
+            clients.forEach(RawClient::close);
+        }
+    }
+
+    @Test
     void tooManyAreTurnedAwayAndPagesAreNot() {
         try (RunningNode small = TestNodes.withoutFollowers()) {
             HttpResponse<String> away = small.get("/v1/changes", "Accept", "text/event-stream");

@@ -68,20 +68,26 @@ public final class TrendingRoute implements Route {
             services.credentials().requireScope(request, SCOPE);
         }
         int limit = Cursor.limit(request, POSTS_DEFAULT, HotPosts.POSTS_MAX);
-        services.respondFromDisk(responder, () -> {
-            Trends trends = source.get();
-            List<Trend> shown = readers == Readers.OPERATORS ? trends.byTaps(limit) : shown(trends.byLikes(), limit);
-            boolean hidesCounts =
-                    services.reader().hidesAllCounts(request.caller().user());
-            JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"posts\":[");
-            for (int i = 0; i < shown.size(); i++) {
-                append(i == 0 ? json : json.raw(','), shown.get(i), hidesCounts);
-            }
-            json.plain("],\"until\":").string(Answers.rfc3339(trends.until()));
-            json.plain(",\"complete\":").bool(trends.complete());
-            Answers.freshness(json, services.view().freshness()).raw('}');
-            return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, json);
-        });
+        if (readers == Readers.OPERATORS) {
+            // From memory, because operators need this most when the read threads are overloaded.
+            responder.respond(response(request, limit));
+        } else {
+            services.respondFromDisk(responder, () -> response(request, limit));
+        }
+    }
+
+    private Response response(Request request, int limit) {
+        Trends trends = source.get();
+        List<Trend> shown = readers == Readers.OPERATORS ? trends.byTaps(limit) : shown(trends.byLikes(), limit);
+        boolean hidesCounts = services.reader().hidesAllCounts(request.caller().user());
+        JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"posts\":[");
+        for (int i = 0; i < shown.size(); i++) {
+            append(i == 0 ? json : json.raw(','), shown.get(i), hidesCounts);
+        }
+        json.plain("],\"until\":").string(Answers.rfc3339(trends.until()));
+        json.plain(",\"complete\":").bool(trends.complete());
+        Answers.freshness(json, services.view().freshness()).raw('}');
+        return Response.of(HttpResponseStatus.OK, Answers.PRIVATE, json);
     }
 
     /** Reads the flags of many posts at once, because each read of a gateway is a call. */

@@ -51,6 +51,7 @@ final class ChangeStream implements StreamedBody {
 
     private int idlePolls;
     private int failedReads;
+    private boolean entered;
     private boolean reading;
     private boolean ended;
 
@@ -78,7 +79,11 @@ final class ChangeStream implements StreamedBody {
     public void begins(StreamedBody.Output stream) {
         out = stream;
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
-        streams.enter(this);
+        entered = streams.enter(this);
+        if (!entered) {
+            end(ChangeStreams.tooMany());
+            return;
+        }
         // Also an empty first page gets its checkpoint. Otherwise a reconnect to after=end would skip changes.
         send();
         poll();
@@ -99,8 +104,8 @@ final class ChangeStream implements StreamedBody {
             long now = progress.getAsLong();
             if (page.more() || now != progressRead || ++idlePolls >= IDLE_POLLS_MAX) {
                 String after = page.cursor();
-                // If the pool is full, the next poll tries again.
-                reading = services.pool().offer(() -> read(after, now));
+                reading = true;
+                streams.read(() -> read(after, now));
             }
         }
     }
@@ -191,7 +196,7 @@ final class ChangeStream implements StreamedBody {
 
     @Override
     public void writable() {
-        if (page.more()) {
+        if (entered && page.more()) {
             poll();
         }
     }
@@ -199,6 +204,8 @@ final class ChangeStream implements StreamedBody {
     @Override
     public void ended() {
         ended = true;
-        streams.leave(this);
+        if (entered) {
+            streams.leave(this);
+        }
     }
 }

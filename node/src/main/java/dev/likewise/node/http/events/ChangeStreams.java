@@ -6,7 +6,9 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +21,7 @@ public final class ChangeStreams implements AutoCloseable {
     private static final long POLL_MILLIS = 100;
     private static final long BEAT_MILLIS = 15_000;
     private static final int RETRY_SECONDS = 5;
+    private static final int READ_THREADS = 2;
 
     private final int followersMax;
     private final AtomicInteger following = new AtomicInteger();
@@ -27,6 +30,13 @@ public final class ChangeStreams implements AutoCloseable {
 
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-events"));
+
+    /**
+     * A read waits for the next sync, so streams on the shared read threads would delay all other reads. Each stream has
+     * at most one read in the queue.
+     */
+    private final ExecutorService readers =
+            Executors.newFixedThreadPool(READ_THREADS, task -> new Thread(task, "likewise-changes-read"));
 
     /** Call {@link #start} next. */
     public ChangeStreams(int followersMax) {
@@ -57,16 +67,36 @@ public final class ChangeStreams implements AutoCloseable {
     /** @throws ProblemException 503 if there is no room for another follower */
     void requireRoom() {
         if (following.get() >= followersMax) {
-            throw new ProblemException(ProblemType.OVERLOADED, "too many clients follow the changes")
-                    .retryAfter(RETRY_SECONDS)
-                    .shed(ShedReason.FOLLOWERS);
+            throw tooMany();
         }
     }
 
-    /** Adds a follower. Call on its event loop. */
-    void enter(ChangeStream follower) {
-        following.incrementAndGet();
+    static ProblemException tooMany() {
+        return new ProblemException(ProblemType.OVERLOADED, "too many clients follow the changes")
+                .retryAfter(RETRY_SECONDS)
+                .shed(ShedReason.FOLLOWERS);
+    }
+
+    /** Runs a blocking read, unless the node is stopping. */
+    void read(Runnable task) {
+        try {
+            readers.execute(task);
+        } catch (RejectedExecutionException stopping) {
+            // The server closes the stream.
+        }
+    }
+
+    /**
+     * Adds a follower. Call on its event loop.
+     *
+     * @return false if others have taken the room since {@link #requireRoom}
+     */
+    boolean enter(ChangeStream follower) {
+        if (following.getAndUpdate(count -> Math.min(count + 1, followersMax)) == followersMax) {
+            return false;
+        }
         loops.computeIfAbsent(follower.loop(), Followers::new).here.enter(follower);
+        return true;
     }
 
     /** Removes a follower. Call on its event loop. */
@@ -83,5 +113,6 @@ public final class ChangeStreams implements AutoCloseable {
     @Override
     public void close() {
         ticker.shutdownNow();
+        readers.shutdownNow();
     }
 }

@@ -238,7 +238,7 @@ public final class NodeClient implements AutoCloseable {
 
     private static String cursor(HttpAnswer answer) {
         return answer.header("Likewise-Cursor")
-                .orElseThrow(() -> new JsonException("no Likewise-Cursor in an answer with events"));
+                .orElseThrow(() -> new JsonException("no Likewise-Cursor in a page of the feed"));
     }
 
     private static boolean hasMore(HttpAnswer answer) {

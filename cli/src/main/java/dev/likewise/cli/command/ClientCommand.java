@@ -157,7 +157,8 @@ public abstract class ClientCommand extends BaseCommand {
     /**
      * Chooses the port for a route that both ports serve.
      *
-     * @param byDefault the result if no option names a port or its credentials
+     * @param byDefault the result if no option names a port or its credentials, unless the environment names only the
+     *     public port
      * @throws Failure if there are options for both ports, because some of them would be ignored
      */
     boolean usesAdminPort(boolean byDefault) {
@@ -167,7 +168,9 @@ public abstract class ClientCommand extends BaseCommand {
             throw Failure.usage("this command reads from one port: give --admin and --admin-token-file, or --url and"
                     + " --token-file or --user, but not both");
         }
-        return admin || (byDefault && !open);
+        boolean onlyUrlInEnvironment = shell.environment().containsKey(URL_VARIABLE)
+                && !shell.environment().containsKey(ADMIN_VARIABLE);
+        return admin || (byDefault && !open && !onlyUrlInEnvironment);
     }
 
     protected Who who() {

@@ -118,6 +118,9 @@ class ExportCommandTest {
             assertThat(lines).containsAll(dump()).doesNotHaveDuplicates();
             assertThat(succeeds("export --url " + url(gateway.httpAddress())).lines())
                     .containsExactlyInAnyOrderElementsOf(lines);
+            assertThat(CommandRun.with(Map.of("LIKEWISE_URL", url(gateway.httpAddress())), "export")
+                            .lines())
+                    .containsExactlyInAnyOrderElementsOf(lines);
             assertThat(run("export --url " + url(b.httpAddress())).err()).contains("421", "gateway");
             assertThat(run("export --of likes " + admin).err()).contains("only a gateway");
         }

@@ -33,8 +33,6 @@ tags:
     description: the node itself, the change feed and the documents
   - name: admin
     description: the admin port; it needs a token unless it listens on loopback
-  - name: both-ports
-    description: operations of the public port that a node's admin port serves too
 paths:
   /v1/posts/{post}/likes:
     parameters:
@@ -420,7 +418,8 @@ paths:
   /v1/export:
     get:
       operationId: export
-      tags: [node, both-ports]
+      tags: [node]
+      x-also-on-admin-port: true
       security:
         - {}
         - token: []
@@ -844,7 +843,8 @@ paths:
   /v1/trending:
     get:
       operationId: trending
-      tags: [likes, both-ports]
+      tags: [likes]
+      x-also-on-admin-port: true
       security:
         - {}
         - token: []

@@ -138,7 +138,7 @@ class OpenApiTest {
 
     private static Set<String> documented(boolean admin) {
         return document.operations().stream()
-                .filter(operation -> operation.isTagged("admin") == admin || operation.isTagged("both-ports"))
+                .filter(operation -> operation.isTagged("admin") == admin || operation.isOnBothPorts())
                 .map(Operation::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -42,6 +42,11 @@ public final class Operation {
         return node().path("tags").valueStream().anyMatch(each -> each.asText().equals(tag));
     }
 
+    /** This is an extension and not a second tag, because generators emit an operation once for each tag. */
+    public boolean isOnBothPorts() {
+        return node().path("x-also-on-admin-port").asBoolean();
+    }
+
     /** Whether it says that nobody is ever asked who they are. */
     public boolean isOpen() {
         return node().has("security") && node().get("security").isEmpty();

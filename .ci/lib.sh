@@ -4,7 +4,6 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 root=$PWD
-traces=${TRACES:-$root/../shared/traces}
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/likewise-ci.XXXXXX")
 # Programs that Debian does not package. They are kept between runs.
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/likewise-ci
@@ -78,7 +77,7 @@ install_node_js() {
 }
 
 maven() {
-    mvn -B -Dstyle.color=never "-Dtraces=$traces" "$@"
+    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} "$@"
 }
 
 # run_tests NAME ARGUMENT…: runs tests, with their reports in MODULE/target/surefire-reports-NAME. It stops before the
@@ -147,5 +146,9 @@ start_docker() {
 # require_packages: starts the container engine, and builds the packages and images unless .ci/run has done so.
 require_packages() {
     start_docker
-    if [ -z "${LIKEWISE_PACKAGES_BUILT:-}" ]; then .ci/build-packages; fi
+    if [ -z "${PACKAGES_BUILT:-}" ]; then .ci/build-packages; fi
 }
+
+# Every script builds or runs the product.
+install javac openjdk-17-jdk-headless
+install mvn maven

@@ -168,15 +168,21 @@ public final class TestCluster implements AutoCloseable {
         return node.reads().columns(Subject.post(post)).count();
     }
 
-    /** Waits until all nodes have the same registers and columns. */
+    /** Waits until all nodes have the same registers and columns, and have had the time to publish them. */
     public void awaitConverged() {
-        awaitSame(node -> node.view().digests());
+        // The digests include a commit before its sync, and reads include it only afterwards.
+        acrossStartOver()
+                .during(Duration.ofMillis(100))
+                .until(() -> isSame(node -> node.view().digests()));
     }
 
     /** Waits until something is the same of all nodes. */
     public void awaitSame(Function<Node, ?> something) {
-        acrossStartOver()
-                .until(() -> nodes.values().stream().map(something).distinct().count() == 1);
+        acrossStartOver().until(() -> isSame(something));
+    }
+
+    private boolean isSame(Function<Node, ?> something) {
+        return nodes.values().stream().map(something).distinct().count() == 1;
     }
 
     /** A node that starts over gives out its old, closed parts until the new ones have started. */

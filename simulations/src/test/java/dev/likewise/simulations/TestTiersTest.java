@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keeps {@code mvn verify} fast and self-contained: what could make it slow or skip a test needs {@link Slow}. */
 class TestTiersTest {
@@ -68,11 +71,12 @@ class TestTiersTest {
     @Test
     void ruleRejectsEachKindOfViolation() {
         JavaClass offender = new ClassFileImporter()
-                .importClasses(Offender.class, Helper.class)
+                .importClasses(Offender.class, Helper.class, Server.class)
                 .get(Offender.class);
 
         assertThat(violations(offender))
-                .hasSize(4)
+                .hasSize(5)
+                .anyMatch(why -> why.contains("beforeEach"))
                 .anyMatch(why -> why.contains("needsAProgram") && why.contains("Prerequisites"))
                 .anyMatch(why -> why.contains("raisesItsTimeout"))
                 .anyMatch(why -> why.contains("isDisabled"))
@@ -83,7 +87,8 @@ class TestTiersTest {
         if (isSlow(tests)) {
             return Stream.empty();
         }
-        Stream<JavaCodeUnit> entryPoints = tests.getCodeUnits().stream()
+        Stream<JavaCodeUnit> entryPoints = tests.getClassHierarchy().stream()
+                .flatMap(type -> type.getCodeUnits().stream())
                 .filter(unit -> !unit.isAnnotatedWith(Slow.class))
                 .filter(unit -> !(unit instanceof JavaMethod) || isCalledByJUnit(unit));
         return Stream.concat(
@@ -126,7 +131,7 @@ class TestTiersTest {
             if (SKIPPING.contains(access.getTargetOwner().getName())) {
                 return Optional.of(" -> " + access.getTarget().getFullName());
             }
-            if (access.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit callee) {
+            for (JavaCodeUnit callee : callees(access)) {
                 Optional<String> rest = pathToSkipping(callee, visited);
                 if (rest.isPresent()) {
                     return Optional.of(" -> " + callee.getFullName() + rest.get());
@@ -136,8 +141,22 @@ class TestTiersTest {
         return Optional.empty();
     }
 
+    /** Constructing a JUnit extension also reaches all its methods, because JUnit calls them. */
+    private static Set<JavaCodeUnit> callees(JavaAccess<?> access) {
+        if (!(access.getTarget().resolveMember().orElse(null) instanceof JavaCodeUnit callee)) {
+            return Set.of();
+        }
+        boolean createsExtension = callee.isConstructor()
+                && callee.getOwner().getAllRawInterfaces().stream()
+                        .anyMatch(type -> type.getPackageName().equals("org.junit.jupiter.api.extension"));
+        return createsExtension ? callee.getOwner().getCodeUnits() : Set.of(callee);
+    }
+
     /** Abstract, so that JUnit does not run it. */
     abstract static class Offender {
+        @RegisterExtension
+        final Server server = new Server();
+
         @Test
         void needsAProgram() {
             Runnable later = () -> Helper.find();
@@ -159,6 +178,13 @@ class TestTiersTest {
         @Test
         @Slow
         void isProperlyTagged() {
+            Helper.find();
+        }
+    }
+
+    private static final class Server implements BeforeEachCallback {
+        @Override
+        public void beforeEach(ExtensionContext context) {
             Helper.find();
         }
     }

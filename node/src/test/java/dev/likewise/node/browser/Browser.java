@@ -31,7 +31,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
  * static final Browser browser = new Browser();
  * }</pre>
  *
- * Starts before the first test, or skips them all where Chromium is not installed ({@code CI=true}: fails). A test begins on
+ * Starts before the first test, or skips them all where Chromium is not installed. A test begins on
  * an empty page, in a window of its own with nothing in any storage. It fails when the console has errors that it did not
  * {@linkplain #expectError expect}, also the browser's own "Failed to load resource" for answers of 400 and above. A test that
  * fails leaves a screenshot in {@code target/screenshots}. Not for tests that run in parallel.

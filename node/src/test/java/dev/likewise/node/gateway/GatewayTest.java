@@ -351,7 +351,7 @@ class GatewayTest {
     @Test
     void aGatewayWithTlsChecksCertificatesAndDialsNoPlainUrl() throws Exception {
         TestAuthority authority = new TestAuthority("authority");
-        TestAuthority.Issued issued = authority.issue("spiffe://test/us,ip:127.0.0.1");
+        TestAuthority.Issued issued = authority.issueForLoopback();
         String ca =
                 Files.writeString(dir.resolve("ca"), authority.certificate()).toString();
         Path cert = Files.writeString(dir.resolve("cert"), issued.certificate());

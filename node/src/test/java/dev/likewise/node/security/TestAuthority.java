@@ -43,6 +43,11 @@ public final class TestAuthority {
         return issue(valid(9, 1), uris);
     }
 
+    /** Issues a server certificate for 127.0.0.1. */
+    public Issued issueForLoopback() {
+        return issue(valid(0, 2).addSanIpAddress("127.0.0.1"));
+    }
+
     private Issued issue(CertificateBuilder builder, String... uris) {
         for (String uri : uris) {
             builder.addSanUriName(URI.create(uri));

@@ -132,7 +132,7 @@ class ClientPageTest {
         browser.awaitTrue("client.state('a,b').count === 1");
         assertThat(browser.script("return client.like('あ'.repeat(43)).then(({ error }) => error.title)"))
                 .isEqualTo("post: 129 bytes of UTF-8 (expected: 1 to 128)");
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitLabel("Like, 2 likes", true);
         awaitCount(us, 2);
     }
@@ -153,7 +153,7 @@ class ClientPageTest {
         Node ap = startWithTokens("the key that was good until a moment ago");
         open(ap, "url: '" + url(ap) + "', regions: false, token: () => '" + TestTokens.forEver("u1", "") + "'");
         awaitLabel("Like, 0 likes", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         browser.awaitTrue("performance.getEntriesByType('resource').filter(({ responseStatus, name }) =>"
                 + " responseStatus === 401 && !name.endsWith(':lookup')).length > 2");
         awaitLabel("Like, 1 like", true);
@@ -177,7 +177,7 @@ class ClientPageTest {
         awaitLabel("Like, 2 likes", false);
 
         browser.script("globalThis.token = arguments[0]", TestTokens.forEver("u1", ""));
-        browser.click("like-button");
+        browser.clickLikeButton();
 
         awaitLabel("Like, 3 likes", true);
         awaitCount(us, 3);
@@ -206,7 +206,7 @@ class ClientPageTest {
         TestCluster.tap(eu, "p1", "u2", true).get();
 
         awaitLabel("Like, 1 like", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitLabel("Like, 2 likes", true);
     }
 
@@ -230,7 +230,7 @@ class ClientPageTest {
         awaitLabel("Like, 0 likes", false);
         cluster.stop("us");
         // Nothing is asked of us meanwhile but this tap, which finds out.
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitCount(eu, 1);
 
         TestCluster.tap(eu, "p1", "u2", true).get();
@@ -242,13 +242,13 @@ class ClientPageTest {
     void whatOthersTapElsewhereTicksWhereThereIsNoSocket() throws Exception {
         open(us, "url: '" + url(us) + "', livePollMs: 200, regions: false, sockets: false");
         awaitLabel("Like, 0 likes", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitLabel("Like, 1 like", true);
 
         TestCluster.tap(eu, "p1", "u2", true).get();
 
         awaitLabel("Like, 2 likes", true);
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitLabel("Like, 1 like", false);
         awaitCount(eu, 1);
     }
@@ -264,7 +264,7 @@ class ClientPageTest {
         boolean asksUs = browser.script("return client.region").equals(url(us));
         cluster.stop(asksUs ? "us" : "eu");
 
-        browser.click("like-button");
+        browser.clickLikeButton();
 
         awaitLabel("Like, 1 like", true);
         browser.awaitTrue("!client.state('p1').pending");
@@ -277,7 +277,7 @@ class ClientPageTest {
         us.faults().orElseThrow().putLinkFault("eu", CUT);
         open(us, "url: '" + url(us) + "', regions: false, sockets: false, keepSession: true");
         awaitLabel("Like, 0 likes", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         browser.awaitTrue("client.session !== null && !client.state('p1').pending && client.state('p1').liked");
 
         open(us, "url: '" + url(eu) + "', regions: false, sockets: false, keepSession: true");
@@ -293,7 +293,7 @@ class ClientPageTest {
         us.faults().orElseThrow().putLinkFault("eu", CUT);
         open(us, "url: '" + url(us) + "', regions: false, keepSession: true");
         awaitLabel("Like, 1 like", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         browser.awaitTrue("client.session !== null && !client.state('p1').pending && client.state('p1').liked");
 
         // Here both a socket and polls tell of a count without it.
@@ -317,7 +317,7 @@ class ClientPageTest {
     void aTapOfAPageThatIsLeftArrives() {
         open(us, "url: '" + url(us) + "', regions: false, sockets: false, debounceMs: 60_000");
         awaitLabel("Like, 0 likes", false);
-        browser.click("like-button");
+        browser.clickLikeButton();
         assertThat(TestCluster.count(us, "p1")).isZero();
 
         browser.open(pages.put("/other", "<!doctype html><link rel=icon href=data:,>"));

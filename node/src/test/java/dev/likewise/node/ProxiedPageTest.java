@@ -151,19 +151,19 @@ class ProxiedPageTest {
         awaitLabel(browser, "Like, 0 likes", false);
         awaitLabel(other, "Like, 0 likes", false);
 
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitLabel(browser, "Like, 1 like", true);
         awaitLabel(other, "Like, 1 like", false);
 
         proxy.close();
-        other.click("like-button");
+        other.clickLikeButton();
         other.awaitTrue("client.state('p1').pending");
         assertThat(TestCluster.count(node, "p1")).isEqualTo(1);
         proxy.start();
 
         awaitCount(node, "p1", 2);
         awaitLabel(browser, "Like, 2 likes", true);
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitCount(node, "p1", 1);
         // By another socket: this one never polls.
         awaitLabel(other, "Like, 1 like", true);
@@ -198,13 +198,13 @@ class ProxiedPageTest {
         awaitLabel(browser, "Like, 0 likes", false);
         awaitLabel(other, "Like, 0 likes", false);
 
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitCount(node, "a/b", 1);
         awaitLabel(other, "Like, 1 like", false);
-        other.click("like-button");
+        other.clickLikeButton();
         awaitCount(node, "a/b", 2);
         awaitLabel(browser, "Like, 2 likes", true);
-        other.click("like-button");
+        other.clickLikeButton();
         awaitCount(node, "a/b", 1);
         awaitLabel(browser, "Like, 1 like", true);
     }
@@ -274,18 +274,18 @@ class ProxiedPageTest {
             awaitLabel(other, "Like, 0 likes", false);
 
             browser.driver().switchTo().window(first);
-            browser.click("like-button");
+            browser.clickLikeButton();
             awaitCount(node, "p1", 1);
             awaitLabel(other, "Like, 1 like", true);
             browser.driver().switchTo().window(second);
             awaitLabel(browser, "Like, 1 like", true);
 
-            other.click("like-button");
+            other.clickLikeButton();
             awaitCount(node, "p1", 0);
             browser.driver().switchTo().window(first);
             awaitLabel(browser, "Like, 0 likes", false);
 
-            browser.click("like-button");
+            browser.clickLikeButton();
             awaitCount(node, "p1", 1);
             awaitLabel(other, "Like, 1 like", true);
         } finally {

@@ -132,6 +132,15 @@ public final class Browser
         find(selector).click();
     }
 
+    /**
+     * Clicks the like button after a person's reaction time. The client applies a click within 300 ms of a change from
+     * elsewhere to the heart's previous state.
+     */
+    public void clickLikeButton() {
+        driver.executeAsyncScript("setTimeout(arguments[0], 350)");
+        click("like-button");
+    }
+
     /** Waits until the visible text of an element is this; a page that renders it anew meanwhile does no harm. */
     public void awaitText(String selector, String text) {
         Awaitility.await("the text of " + selector)

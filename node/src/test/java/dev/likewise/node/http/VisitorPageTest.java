@@ -124,7 +124,7 @@ class VisitorPageTest {
     private void tap(Browser browser, int count, boolean full) {
         // A tap within 300 ms after a heart has turned was meant for the heart as it was before.
         browser.script("return new Promise((seen) => setTimeout(seen, 350))");
-        browser.click("like-button");
+        browser.clickLikeButton();
         awaitHeart(browser, count, full);
         awaitCount(count);
     }
@@ -203,7 +203,7 @@ class VisitorPageTest {
 
         bob.open(page);
         awaitHeart(bob, 1, false);
-        bob.click("like-button");
+        bob.clickLikeButton();
         bob.awaitTrue("/^Not counted: too many new visitors. Try again in \\d+ minutes.$/.test(" + PARTS
                 + ".querySelector('[part=note]').innerText)");
         awaitHeart(bob, 1, false);

@@ -1,6 +1,7 @@
 package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.api.Faults.LinkFault;
@@ -11,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,22 @@ class AdminPortTest {
         running.node.notReadable = Optional.of("the node is stopping");
         assertThat(read("/readyz")).isEqualTo(Map.of("ready", false, "reasons", List.of("the node is stopping")));
         assertThat(read("/healthz")).isEqualTo(Map.of("status", "ok"));
+    }
+
+    @Test
+    void trendingPostsAreServedWhileAllReadThreadsAreBlocked() {
+        int threads = TestSettings.usual().readThreads();
+        running.node.events.stallReads();
+        List<RawClient> readers = Stream.generate(running::raw).limit(threads).toList();
+        try {
+            readers.forEach(reader -> reader.send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+            await().until(() -> running.node.events.asked.get() == threads);
+
+            assertThat(read("/v1/trending")).containsKey("posts");
+        } finally {
+            running.node.events.resumeReads();
+            readers.forEach(RawClient::close);
+        }
     }
 
     @Test

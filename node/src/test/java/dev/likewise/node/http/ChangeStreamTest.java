@@ -66,7 +66,8 @@ class ChangeStreamTest {
                 "text/event-stream",
                 "text/*",
                 "application/x-ndjson;q=0, */*",
-                "text/event-stream, application/json"
+                "text/event-stream, application/json",
+                "application/x-ndjson;q=0.5, text/event-stream"
             })
     void whoAsksForEventsFollows(String accept) {
         try (EventWatcher follower = follow(EventWatcher.Version.HTTP_1_1, "", "Accept", accept)) {
@@ -75,7 +76,9 @@ class ChangeStreamTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*/*", "application/*", "application/x-ndjson, text/event-stream"})
+    @ValueSource(
+            strings = {"*/*", "application/*", "application/x-ndjson, text/event-stream", "text/event-stream;q=0.1, */*"
+            })
     void othersGetLines(String accept) {
         assertThat(running.get("/v1/changes", "Accept", accept).headers().firstValue("content-type"))
                 .contains("application/x-ndjson");
@@ -142,6 +145,36 @@ class ChangeStreamTest {
         try (EventWatcher follower =
                 follow(version, "?after=0", "Accept", "text/event-stream", "Last-Event-ID", later.cursor())) {
             assertThat(nextPage(follower::next).each("post")).containsExactly("missed");
+        }
+    }
+
+    @Test
+    void invalidLastEventIdIsNamedInTheProblem() {
+        HttpResponse<String> response =
+                running.get("/v1/changes?after=0", "Accept", "text/event-stream", "Last-Event-ID", "nonsense");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(TestJson.object(response.body())).containsEntry("field", "Last-Event-ID");
+    }
+
+    @Test
+    void streamsThatWaitForTheDiskDoNotDelayOtherReads() {
+        List<EventWatcher> followers = Stream.generate(() -> follow(EventWatcher.Version.HTTP_1_1, ""))
+                .limit(16)
+                .peek(follower -> nextPage(follower::next))
+                .toList();
+        try {
+            running.node.events.stallReads();
+            int before = running.node.events.asked.get();
+            running.like("p", "u");
+            await().until(() -> running.node.events.asked.get() > before);
+
+            await().during(Duration.ofMillis(500))
+                    .until(() ->
+                            running.get("/v1/posts/p/likers", "X-User-Id", "u").statusCode() == 200);
+        } finally {
+            running.node.events.resumeReads();
+            followers.forEach(EventWatcher::close);
         }
     }
 

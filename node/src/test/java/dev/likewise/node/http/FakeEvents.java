@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +32,8 @@ final class FakeEvents implements EventLog {
     private final MemoryNodeStore store;
     /** How often somebody began to read. */
     final AtomicInteger asked = new AtomicInteger();
+
+    private volatile CompletableFuture<Void> stall = CompletableFuture.completedFuture(null);
 
     FakeEvents(int shards, Supplier<MemberTable> members, Runnable beforeReads) {
         this.members = members;
@@ -57,6 +60,15 @@ final class FakeEvents implements EventLog {
                 builder.seal(end.seq() + 1, end.chain(), register.stamp().time(), Map.of());
         ShardState next = state.with(state.applied().with(FakeNode.SELF, record.position()), state.clock());
         commit(shard, List.of(record), Map.of(), next);
+    }
+
+    /** Makes every read block its thread until {@link #resumeReads}, as a slow disk would. */
+    void stallReads() {
+        stall = new CompletableFuture<>();
+    }
+
+    void resumeReads() {
+        stall.complete(null);
     }
 
     /** Erases all that there is. */
@@ -99,6 +111,7 @@ final class FakeEvents implements EventLog {
     @Override
     public <T> T readCluster(Function<ClusterReader, T> reading) {
         asked.incrementAndGet();
+        stall.join();
         beforeReads.run();
         return read(reading);
     }

@@ -131,7 +131,7 @@ public final class AdminApi {
 
         @Override
         public void handle(Request request, Responder responder) {
-            boolean open = request.names(Media.OPEN_METRICS);
+            boolean open = request.prefers(Media.OPEN_METRICS, Media.TEXT);
             pool.run(
                     responder,
                     () -> responder.respond(Response.of(

@@ -38,7 +38,7 @@ record ImportRoute(Taps taps, OwnCell cell, Reads reads, NodeView view, Clock cl
         Query query = request.query();
         // A misspelt dry_run would write.
         query.requireOnly(Set.of(DRY_RUN, DUMPED), "expected: dry_run, dumped_us");
-        boolean dryRun = isDryRun(query.text(DRY_RUN));
+        boolean dryRun = query.flag(DRY_RUN);
         long dumpedMicros = dumpedMicros(query.text(DUMPED));
         requireData();
         if (!dryRun && taps.isBusy()) {
@@ -70,13 +70,6 @@ record ImportRoute(Taps taps, OwnCell cell, Reads reads, NodeView view, Clock cl
                                 + " (expected: each line at its cell; 'likewise import' sends them so)");
             }
         }
-    }
-
-    private static boolean isDryRun(String text) {
-        if (text != null && !text.equals("true") && !text.equals("false")) {
-            throw ProblemException.field(DRY_RUN, DRY_RUN + ": not a flag (expected: true or false)");
-        }
-        return "true".equals(text);
     }
 
     private static long dumpedMicros(String text) {

@@ -71,7 +71,7 @@ public final class ChangesRoute implements Route {
         FeedQuery query = FeedQuery.of(request);
         String lastEventId = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
         services.credentials().requireScope(request, query.of().scope());
-        if (!wantsStream(request)) {
+        if (!request.prefers(Media.EVENTS, Media.NDJSON)) {
             services.respondFromDisk(
                     responder, () -> source.read(request, query).response());
             return;
@@ -80,18 +80,22 @@ public final class ChangesRoute implements Route {
         int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
         Function<String, ChangesPage> pages = after ->
                 source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty(), false));
-        // A client reconnects to the original URL, and sends its position in the header.
-        String first =
-                lastEventId == null || lastEventId.isEmpty() ? query.after().orElse(FeedQuery.START) : lastEventId;
-        // The first page is read before the response begins, so that a refused cursor gets its status code.
-        services.respondFromDisk(
-                responder,
-                () -> Response.stream(
-                        EVENTS, new ChangeStream(streams, services, request, pages, progress, pages.apply(first))));
+        // The first page is read before the response begins, so that an invalid cursor gets its status code.
+        services.respondFromDisk(responder, () -> {
+            ChangesPage first = firstPage(pages, query, lastEventId);
+            return Response.stream(EVENTS, new ChangeStream(streams, services, request, pages, progress, first));
+        });
     }
 
-    private static boolean wantsStream(Request request) {
-        boolean asked = request.names(Media.EVENTS) && !request.names(Media.NDJSON);
-        return asked || !request.accepts(Media.NDJSON);
+    /** A client reconnects to the original URL, so its {@code Last-Event-ID} overrides {@code after}. */
+    private static ChangesPage firstPage(Function<String, ChangesPage> pages, FeedQuery query, String lastEventId) {
+        if (lastEventId == null || lastEventId.isEmpty()) {
+            return pages.apply(query.after().orElse(FeedQuery.START));
+        }
+        try {
+            return pages.apply(lastEventId);
+        } catch (ProblemException e) {
+            throw e.blames(FeedQuery.AFTER) ? FeedQuery.noCursorOfChanges(LAST_EVENT_ID) : e;
+        }
     }
 }

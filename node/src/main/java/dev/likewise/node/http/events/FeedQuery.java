@@ -93,16 +93,12 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
                 .filter(each -> word == null || word.equals(each.word()))
                 .findFirst()
                 .orElseThrow(() -> ProblemException.field("of", "of: unknown (expected: likes, counts or everything)"));
-        String unsynced = query.text(UNSYNCED);
-        if (unsynced != null && !unsynced.equals("true") && !unsynced.equals("false")) {
-            throw ProblemException.field(UNSYNCED, UNSYNCED + ": not a flag (expected: true or false)");
-        }
         return new FeedQuery(
                 of,
                 Cursor.limit(request, LIMIT_MAX, LIMIT_MAX),
                 Optional.ofNullable(query.text(AFTER)),
                 Optional.ofNullable(query.text(NOT_BEFORE)),
-                "true".equals(unsynced));
+                query.flag(UNSYNCED));
     }
 
     /** The answer with a page of lines. */
@@ -140,6 +136,7 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
     /** The 410 for a cursor from which the changes or the export cannot go on. */
     public static ProblemException gone(String why) {
         return new ProblemException(
-                ProblemType.EVENTS_GONE, "after: " + why + "; ask another node, or begin again with GET /v1/export");
+                ProblemType.EVENTS_GONE,
+                "the cursor has expired: " + why + "; ask another node, or begin again with GET /v1/export");
     }
 }

@@ -48,8 +48,12 @@ public enum Media {
         }
     }
 
-    /** What the most specific matching range says about this type. */
-    private record Verdict(int specific, boolean allowed, boolean anyRange) {}
+    /**
+     * What the most specific matching range says about this type.
+     *
+     * @param weight from 0 (not acceptable) to 1
+     */
+    private record Verdict(int specific, double weight, boolean anyRange) {}
 
     /** Whether these {@code Accept} headers allow this type. */
     boolean isAllowedBy(List<String> fields) {
@@ -58,18 +62,20 @@ public enum Media {
         }
         Verdict verdict = verdict(fields);
         // An empty field says nothing.
-        return verdict.allowed || !verdict.anyRange;
+        return verdict.weight > 0 || !verdict.anyRange;
     }
 
-    /** Whether these {@code Accept} headers allow this type by its name, not by a wildcard. */
-    boolean isNamedBy(List<String> fields) {
-        Verdict verdict = verdict(fields);
-        return verdict.allowed && verdict.specific == ITSELF;
+    /** Whether these {@code Accept} headers give this type a higher weight, or the same weight by a more specific range. */
+    boolean isPreferredTo(Media other, List<String> fields) {
+        Verdict own = verdict(fields);
+        Verdict rival = other.verdict(fields);
+        return own.weight > rival.weight
+                || (own.weight > 0 && own.weight == rival.weight && own.specific > rival.specific);
     }
 
     private Verdict verdict(List<String> fields) {
         int best = -1;
-        boolean allowed = false;
+        double weight = 0;
         boolean anyRange = false;
         for (String field : fields) {
             for (String range : field.split(",", -1)) {
@@ -79,11 +85,11 @@ public enum Media {
                 int specific = specificity(name);
                 if (specific > best) {
                     best = specific;
-                    allowed = !isRefused(parts);
+                    weight = weight(parts);
                 }
             }
         }
-        return new Verdict(best, allowed, anyRange);
+        return new Verdict(best, weight, anyRange);
     }
 
     private int specificity(String range) {
@@ -96,17 +102,15 @@ public enum Media {
         return range.equals("*/*") ? 0 : -1;
     }
 
-    private static boolean isRefused(String[] parts) {
+    /** The {@code q} parameter of a range. A missing or malformed one counts as 1. */
+    private static double weight(String[] parts) {
         for (int i = 1; i < parts.length; i++) {
             String parameter = parts[i].trim();
             if (parameter.startsWith("q=")) {
-                return isZero(parameter.substring(2).trim());
+                String value = parameter.substring(2).trim();
+                return value.matches("0(\\.[0-9]{0,3})?") ? Double.parseDouble(value) : 1;
             }
         }
-        return false;
-    }
-
-    private static boolean isZero(String weight) {
-        return weight.matches("0(\\.0{0,3})?");
+        return 1;
     }
 }

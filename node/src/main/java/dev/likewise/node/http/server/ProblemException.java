@@ -117,6 +117,11 @@ public final class ProblemException extends RuntimeException {
         return this;
     }
 
+    /** Whether this is a 400 that blames the named parameter, header or member. */
+    public boolean blames(String name) {
+        return type == ProblemType.BAD_REQUEST && field.equals(name);
+    }
+
     public ProblemType type() {
         return type;
     }

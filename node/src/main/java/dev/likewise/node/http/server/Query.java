@@ -41,6 +41,19 @@ public final class Query {
         return values.isEmpty() ? null : values.get(0);
     }
 
+    /**
+     * A boolean parameter; false if it is missing.
+     *
+     * @throws ProblemException 400 if it is neither {@code true} nor {@code false}
+     */
+    public boolean flag(String name) {
+        String text = text(name);
+        if (text != null && !text.equals("true") && !text.equals("false")) {
+            throw ProblemException.field(name, name + ": not a flag (expected: true or false)");
+        }
+        return "true".equals(text);
+    }
+
     /** Whether a parameter is there, and not empty. Generated clients send an empty list as {@code name=}. */
     public boolean has(String name) {
         return values(name).stream().anyMatch(value -> !value.isEmpty());

@@ -126,9 +126,9 @@ public final class Request {
         return !headers.contains(HttpHeaderNames.ACCEPT) || media.isAllowedBy(headers.getAll(HttpHeaderNames.ACCEPT));
     }
 
-    /** Whether {@code Accept} names this type itself, not by a wildcard. */
-    public boolean names(Media media) {
-        return media.isNamedBy(headers.getAll(HttpHeaderNames.ACCEPT));
+    /** Whether {@code Accept} ranks the first type above the second. Without the header, it does not. */
+    public boolean prefers(Media media, Media to) {
+        return media.isPreferredTo(to, headers.getAll(HttpHeaderNames.ACCEPT));
     }
 
     /** A header's values, one char a byte. */

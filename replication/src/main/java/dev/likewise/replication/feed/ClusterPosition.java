@@ -1,15 +1,19 @@
 package dev.likewise.replication.feed;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import dev.likewise.crdt.LogPosition;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.replication.store.StoredRecord;
-import java.nio.BufferUnderflowException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,12 +31,6 @@ import java.util.stream.IntStream;
 public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> closed, long closedDigest) {
     /** Before the first record of the cluster. */
     public static final ClusterPosition START = new ClusterPosition(new TreeMap<>(), new TreeSet<>(), 0);
-
-    /** The longest number of a record, in groups of seven bits. */
-    private static final int NUMBER_BYTES_MAX = 9;
-
-    private static final int SEVEN_BITS = 0x7f;
-    private static final int MORE = 0x80;
 
     /**
      * The last record that is seen of one log.
@@ -104,63 +102,63 @@ public record ClusterPosition(SortedMap<Long, List<Mark>> open, SortedSet<Long> 
 
     /** Encodes the position for {@link #readFrom}: about five bytes for each open log, and eight for each origin. */
     public byte[] toBytes() {
-        int marks = open.values().stream().mapToInt(List::size).sum();
-        ByteBuffer out = ByteBuffer.allocate(2 * Character.BYTES
-                + Long.BYTES * (1 + open.size() + closed.size())
-                + marks * (NUMBER_BYTES_MAX + Character.BYTES));
-        out.putChar((char) open.size());
-        open.forEach((origin, ofOrigin) -> {
-            out.putLong(origin);
-            ofOrigin.forEach(mark -> writeVarint(out, mark.seq()).putChar(mark.chain()));
-        });
-        out.putChar((char) closed.size());
-        closed.forEach(out::putLong);
-        return Arrays.copyOf(out.putLong(closedDigest).array(), out.position());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            out.writeUInt32NoTag(open.size());
+            for (Map.Entry<Long, List<Mark>> origin : open.entrySet()) {
+                out.writeFixed64NoTag(origin.getKey());
+                for (Mark mark : origin.getValue()) {
+                    out.writeUInt64NoTag(mark.seq());
+                    out.writeUInt32NoTag(mark.chain());
+                }
+            }
+            out.writeUInt32NoTag(closed.size());
+            for (long origin : closed) {
+                out.writeFixed64NoTag(origin);
+            }
+            out.writeFixed64NoTag(closedDigest);
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
     }
 
     /**
      * Reads what {@link #toBytes} wrote, and leaves the rest of the buffer unread.
      *
-     * @throws IllegalArgumentException if the bytes are no position of a cluster with this number of shards
+     * @throws IllegalArgumentException if the bytes are not a position of a cluster with this number of shards
      */
-    public static ClusterPosition readFrom(ByteBuffer in, int shards) {
+    public static ClusterPosition readFrom(ByteBuffer bytes, int shards) {
+        CodedInputStream in = CodedInputStream.newInstance(bytes);
         try {
             SortedMap<Long, List<Mark>> open = new TreeMap<>();
-            for (int left = in.getChar(); left > 0; left--) {
-                long origin = in.getLong();
+            for (int left = in.readUInt32(); left > 0; left--) {
+                long origin = in.readFixed64();
                 List<Mark> marks = new ArrayList<>();
                 while (marks.size() < shards) {
-                    marks.add(new Mark(readVarint(in), in.getChar()));
+                    marks.add(readMark(in));
                 }
                 open.put(origin, List.copyOf(marks));
             }
             SortedSet<Long> closed = new TreeSet<>();
-            for (int left = in.getChar(); left > 0; left--) {
-                closed.add(in.getLong());
+            for (int left = in.readUInt32(); left > 0; left--) {
+                closed.add(in.readFixed64());
             }
-            return new ClusterPosition(open, closed, in.getLong());
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("a position that ends too soon", e);
+            ClusterPosition position = new ClusterPosition(open, closed, in.readFixed64());
+            bytes.position(bytes.position() + in.getTotalBytesRead());
+            return position;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("truncated or malformed position", e);
         }
     }
 
-    private static ByteBuffer writeVarint(ByteBuffer out, long value) {
-        long rest = value;
-        for (; rest > SEVEN_BITS; rest >>>= 7) {
-            out.put((byte) ((rest & SEVEN_BITS) | MORE));
+    private static Mark readMark(CodedInputStream in) throws IOException {
+        long seq = in.readUInt64();
+        if (seq < 0) {
+            throw new IllegalArgumentException("negative sequence number");
         }
-        return out.put((byte) rest);
-    }
-
-    private static long readVarint(ByteBuffer in) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
-            byte part = in.get();
-            value |= (long) (part & SEVEN_BITS) << shift;
-            if (part >= 0) {
-                return value;
-            }
-        }
-        throw new IllegalArgumentException("a number that does not end");
+        return new Mark(seq, (char) in.readUInt32());
     }
 }

@@ -34,7 +34,14 @@ class ClusterPositionTest {
         }
         Arrays.fill(bytes, (byte) -1);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ClusterPosition.readFrom(ByteBuffer.wrap(bytes), MARKS.size()))
-                .withMessageContaining("does not end");
+                .isThrownBy(() -> ClusterPosition.readFrom(ByteBuffer.wrap(bytes), MARKS.size()));
+    }
+
+    @Test
+    void negativeSequenceNumberIsRefused() {
+        byte[] bytes = new ClusterPosition(new TreeMap<>(Map.of(1L, List.of(new Mark(-1, 'a')))), new TreeSet<>(), 0)
+                .toBytes();
+
+        assertThatIllegalArgumentException().isThrownBy(() -> ClusterPosition.readFrom(ByteBuffer.wrap(bytes), 1));
     }
 }

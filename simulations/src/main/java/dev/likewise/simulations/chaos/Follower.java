@@ -120,7 +120,7 @@ final class Follower {
 
     /** Reads a stream for a while. The next page finds out why a stream was refused or has ended. */
     private void stream() throws InterruptedException {
-        Stream stream = new Stream(nextSite(), cursor);
+        Connection stream = new Connection(nextSite(), cursor);
         CompletableFuture<Void> end =
                 stage.http().follow(stream.asked.url() + "/v1/changes", stream, Map.of("Last-Event-ID", cursor));
         for (int pauses = 0; pauses < STREAM_PAUSES && !end.isDone(); pauses++) {
@@ -149,8 +149,8 @@ final class Follower {
                         change.path("version").asText()));
     }
 
-    /** One connection. It records the changes of a page only with the page's checkpoint, as a transaction would. */
-    private final class Stream implements Flow.Subscriber<String> {
+    /** One event stream. It records the changes of a page only with the page's checkpoint, as a transaction would. */
+    private final class Connection implements Flow.Subscriber<String> {
         private final Site asked;
         private final List<String> pending = new ArrayList<>();
         private String checkpoint;
@@ -159,7 +159,7 @@ final class Follower {
         private Flow.Subscription subscription;
         private boolean closed;
 
-        Stream(Site asked, String checkpoint) {
+        Connection(Site asked, String checkpoint) {
             this.asked = asked;
             this.checkpoint = checkpoint;
         }

@@ -24,8 +24,8 @@ class Simulation {
     final FaultInjector faults;
     private final RestLaws rest;
     private final Seeded joins;
-    private final List<FeedConsumer> consumers;
-    final List<ClusterConsumer> followers;
+    private final List<FeedPageChecker> pageCheckers;
+    final List<FeedMirror> mirrors;
 
     Simulation(Plan plan, Mutation mutation, Seeded random, boolean told) {
         world = new World(plan, mutation, random.split(), told);
@@ -33,9 +33,10 @@ class Simulation {
         faults = new FaultInjector(world, random.split());
         rest = new RestLaws(world, workload);
         joins = random.split();
-        consumers =
-                world.nodes.stream().map(node -> new FeedConsumer(world, node)).toList();
-        followers = List.of(new ClusterConsumer(world, false), new ClusterConsumer(world, true));
+        pageCheckers = world.nodes.stream()
+                .map(node -> new FeedPageChecker(world, node))
+                .toList();
+        mirrors = List.of(new FeedMirror(world, false), new FeedMirror(world, true));
     }
 
     /**
@@ -47,9 +48,9 @@ class Simulation {
         boot();
         bootLater(world.nodes.stream().filter(SimNode::isJoining).toList(), joins);
         Seeded reading = joins.split();
-        consumers.forEach(consumer -> consumer.start(reading.split()));
+        pageCheckers.forEach(checker -> checker.start(reading.split()));
         forgetPosts(joins.split());
-        followers.forEach(follower -> follower.start(joins.split()));
+        mirrors.forEach(mirror -> mirror.start(joins.split()));
         workload.start();
         faults.start();
         runFor(world.plan.safetyMillis());
@@ -130,8 +131,8 @@ class Simulation {
             expectQuiet(chores);
         } while (chores != world.laws.chores());
         rest.check();
-        consumers.forEach(FeedConsumer::finish);
-        followers.forEach(ClusterConsumer::finish);
+        pageCheckers.forEach(FeedPageChecker::finish);
+        mirrors.forEach(FeedMirror::finish);
         countEvents();
     }
 
@@ -285,7 +286,7 @@ class Simulation {
             boot();
             bootLater(world.nodes.subList(world.plan.founders(), machines), boots);
             forgetPosts(boots.split());
-            followers.forEach(follower -> follower.start(boots.split()));
+            mirrors.forEach(mirror -> mirror.start(boots.split()));
             workload.start();
             faults.start();
             world.disasters.start();
@@ -304,7 +305,7 @@ class Simulation {
         void converge() {
             await(laws::isAtRest, BOUND_FACTOR * world.plan.healMillis(laws.commits()));
             laws.checkRest();
-            followers.forEach(ClusterConsumer::finish);
+            mirrors.forEach(FeedMirror::finish);
             awaitHomes();
             countEvents();
         }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * A consumer of the changes of the whole cluster (ADR 0035). It asks any node for each page, and keeps either all
  * registers or all counts. At rest it must have what the nodes have, whatever happened to their disks.
  */
-final class ClusterConsumer {
+final class FeedMirror {
     private static final int PAUSE_MAX_MICROS = 200_000;
     private static final int LIMIT_MAX = 12;
     private static final int HOP_PERCENT = 20;
@@ -48,7 +48,7 @@ final class ClusterConsumer {
     private Optional<Subject> lastSubject = Optional.empty();
     private SimNode node;
 
-    ClusterConsumer(World world, boolean ofCounts) {
+    FeedMirror(World world, boolean ofCounts) {
         this.world = world;
         this.ofCounts = ofCounts;
         this.node = world.node(0);

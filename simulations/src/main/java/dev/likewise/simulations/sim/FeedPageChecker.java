@@ -16,9 +16,9 @@ import java.util.List;
 /**
  * Follows the change feed where disks are sound, and compares each page with the {@link History}. A page must hold
  * exactly the writes between its two cursors, in the order of each log. A consumer that resumes from any cursor at any
- * node therefore gets each write once. {@link ClusterConsumer} checks what the writes converge to.
+ * node therefore gets each write once. {@link FeedMirror} checks what the writes converge to.
  */
-final class FeedConsumer {
+final class FeedPageChecker {
     private static final int PAUSE_MAX_MICROS = 400_000;
     private static final int LIMIT_MAX = 12;
     private static final int HOP_PERCENT = 20;
@@ -29,7 +29,7 @@ final class FeedConsumer {
     private ClusterPosition at = ClusterPosition.START;
 
     /** @param node the node that is asked first */
-    FeedConsumer(World world, SimNode node) {
+    FeedPageChecker(World world, SimNode node) {
         this.world = world;
         this.node = node;
     }
@@ -40,7 +40,7 @@ final class FeedConsumer {
             if (random.chance(HOP_PERCENT)) {
                 node = random.pick(world.nodes);
             }
-            ClusterConsumer.readerAt(world, node).ifPresent(reader -> read(reader, random.between(1, LIMIT_MAX)));
+            FeedMirror.readerAt(world, node).ifPresent(reader -> read(reader, random.between(1, LIMIT_MAX)));
             start(random);
         });
     }
@@ -139,7 +139,7 @@ final class FeedConsumer {
 
     /** Reads to the end at a node of the converged cluster. The cursor must then be at the end of every log. */
     void finish() {
-        ClusterReader reader = ClusterConsumer.readerAt(world, node).orElseThrow();
+        ClusterReader reader = FeedMirror.readerAt(world, node).orElseThrow();
         boolean more = true;
         while (more) {
             more = read(reader, ALL);

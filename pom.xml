@@ -670,6 +670,8 @@
       <id>containers</id>
       <properties>
         <test.groups>containers</test.groups>
+        <!-- One cluster keeps two cores busy. -->
+        <test.forks>1</test.forks>
         <test.excluded.groups/>
         <test.quiet>false</test.quiet>
       </properties>

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
@@ -122,6 +123,8 @@ final class Region implements Site, AutoCloseable {
         }
         container = new GenericContainer<>(DockerImageName.parse(image))
                 .withImagePullPolicy(missing -> false)
+                // The optimizing compilers of several young JVMs would starve them on a small machine.
+                .withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
                 .withNetwork(own)
                 .withExposedPorts(HTTP, ADMIN)
                 .withTmpFs(Map.of("/tmp", "exec"))
@@ -145,8 +148,14 @@ final class Region implements Site, AutoCloseable {
     }
 
     void awaitReady() {
-        await().atMost(PATIENCE)
-                .until(() -> client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgement());
+        try {
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(200))
+                    .until(() ->
+                            client.ask(adminUrl() + "/readyz?for=writes", "").isAcknowledgement());
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(name + " did not become ready. Its log:\n" + log(), e);
+        }
     }
 
     /** Takes it off the network between regions. */

@@ -14,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.likewise.testkit.DynamicTestTimeout;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
@@ -35,8 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TestTiersTest {
     private static final Path ROOT = Path.of(System.getProperty("likewise.root", ".."));
     private static final List<String> MODULES = List.of("crdt", "replication", "node", "cli", "simulations");
-    /** As in {@code junit-platform.properties}. */
-    private static final long DEFAULT_TIMEOUT_SECONDS = 30;
 
     /** Classes that skip a test or decide whether to. */
     private static final Set<String> SKIPPING = Set.of(
@@ -111,7 +110,7 @@ class TestTiersTest {
 
     private static Optional<String> annotationProblem(HasAnnotations<?> element) {
         if (element.tryGetAnnotationOfType(Timeout.class)
-                .filter(timeout -> timeout.unit().toSeconds(timeout.value()) > DEFAULT_TIMEOUT_SECONDS)
+                .filter(timeout -> timeout.unit().toSeconds(timeout.value()) > DynamicTestTimeout.DEFAULT.toSeconds())
                 .isPresent()) {
             return Optional.of(" raises the default timeout");
         }

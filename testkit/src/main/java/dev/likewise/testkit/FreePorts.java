@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * it. Each JVM therefore has its own range below the ephemeral one.
  */
 public final class FreePorts {
-    private static final int RANGE_SIZE = 5_000;
-    private static final int RANGE_START = 10_000 + RANGE_SIZE * (Integer.getInteger("test.fork", 0) % 2);
+    private static final int RANGE_SIZE = 2_500;
+    private static final int RANGE_START = 10_000 + RANGE_SIZE * (Integer.getInteger("test.fork", 0) % 4);
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(RANGE_SIZE));
 

@@ -18,6 +18,9 @@ import org.junit.jupiter.api.Timeout;
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
-@Tag("slow")
+@Tag(Slow.TAG)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-public @interface Slow {}
+public @interface Slow {
+    /** The JUnit tag that the Maven profiles select. */
+    String TAG = "slow";
+}

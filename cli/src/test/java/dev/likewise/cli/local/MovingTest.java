@@ -19,6 +19,7 @@ import dev.likewise.node.api.Faults.DiskFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -355,15 +356,8 @@ class MovingTest {
 
     /** Runs a command in a process with the launcher's limits, and prints its time and its report. */
     private static JsonObject timed(String... arguments) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx512m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "--json"));
+        List<String> line = Jvm.command(Main.class.getName(), "-Xmx512m");
+        line.add("--json");
         line.addAll(List.of(arguments));
         long start = System.nanoTime();
         Process process = new ProcessBuilder(line)

@@ -3,6 +3,7 @@ package dev.likewise.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -55,14 +56,8 @@ class NodeLogsTest {
     }
 
     private List<String> command(String... settings) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.likewise.cli.Main",
-                "node"));
+        List<String> command = Jvm.command("dev.likewise.cli.Main", "-Dlogback.configurationFile=logback.xml");
+        command.add("node");
         for (String address : List.of("http", "admin", "gossip")) {
             command.addAll(List.of("--" + address, "127.0.0.1:0"));
         }

@@ -2,6 +2,7 @@ package dev.likewise.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -51,18 +52,8 @@ class SignalTest {
     private int exitCodeAfter(String signal) throws IOException, InterruptedException {
         // A shell starts background jobs with SIGINT ignored, and their children inherit that.
         List<String> command = new ArrayList<>(isIgnored(2) ? List.of("env", "--default-signal=INT") : List.of());
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.likewise.cli.Main",
-                "dev",
-                "--port",
-                "0",
-                "--regions",
-                "us"));
+        command.addAll(Jvm.command("dev.likewise.cli.Main", "-Djava.io.tmpdir=" + temporary));
+        command.addAll(List.of("dev", "--port", "0", "--regions", "us"));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -2,6 +2,7 @@ package dev.likewise.node.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.InputStream;
@@ -26,22 +27,19 @@ class CostsTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void measure(@TempDir Path dir) throws Exception {
         Path log = dir.resolve("log");
-        Process process = new ProcessBuilder(
-                        Prerequisites.program("strace", "strace").toString(),
-                        "--follow-forks",
-                        "--output=" + dir.resolve(Workloads.TRACE),
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        // The optimising compiler removes allocations, at a moment that differs from run to run.
-                        "-XX:TieredStopAtLevel=1",
-                        // The number of threads and the size of references must not depend on the machine.
-                        "-XX:ActiveProcessorCount=2",
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-Dio.netty.leakDetection.level=disabled",
-                        "-Djava.library.path=" + System.getProperty("java.library.path"),
-                        "--class-path=" + System.getProperty("java.class.path"),
-                        Workloads.class.getName(),
-                        dir.toString())
+        List<String> command = new ArrayList<>(List.of(
+                Prerequisites.program("strace", "strace").toString(),
+                "--follow-forks",
+                "--output=" + dir.resolve(Workloads.TRACE)));
+        // The optimizing compiler must stay off, because it removes allocations at an unpredictable moment.
+        // The number of threads and the size of references must not depend on the machine.
+        command.addAll(Jvm.command(
+                Workloads.class.getName(),
+                "-XX:ActiveProcessorCount=2",
+                "-Xmx256m",
+                "-Dio.netty.leakDetection.level=disabled"));
+        command.add(dir.toString());
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -12,6 +12,7 @@ import dev.likewise.replication.store.CommitDraft;
 import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.TapOutcome;
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -103,17 +104,11 @@ class KilledProcessTest {
     /** Runs the process until it says that this many commits are durable, kills it and returns the last it said. */
     private long killAfter(Path dir, long commits) throws IOException, InterruptedException {
         Path errors = Files.createTempFile(temp, "errors", ".txt");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        // A killed process leaves its unpacked library behind.
-                        "-Djava.io.tmpdir=" + temp,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Worker.class.getName(),
-                        dir.toString())
-                .redirectError(errors.toFile())
-                .start();
+        // A killed process leaves its unpacked library behind.
+        List<String> command = Jvm.command(Worker.class.getName(), "-Xmx128m", "-Djava.io.tmpdir=" + temp);
+        command.add(dir.toString());
+        Process process =
+                new ProcessBuilder(command).redirectError(errors.toFile()).start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             long last = 0;
             while (last < commits) {

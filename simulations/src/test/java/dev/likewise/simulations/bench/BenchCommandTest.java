@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.likewise.simulations.process.Child;
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -37,17 +38,9 @@ class BenchCommandTest {
     void workloadsShareANodeAndASignalLeavesNothingBehind() throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
         Path log = home.resolve("log");
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "LIKEWISE_JAVA_OPTS=-XX:TieredStopAtLevel=1",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlikewise.root=" + ROOT,
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.likewise.simulations.Main",
-                "bench",
-                "--dir=" + data));
+        List<String> command = new ArrayList<>(List.of("env", "LIKEWISE_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
+        command.addAll(Jvm.command("dev.likewise.simulations.Main", "-Dlikewise.root=" + ROOT));
+        command.addAll(List.of("bench", "--dir=" + data));
         command.addAll(List.of(
                 "sadd-pipelined batch socket mixed soak --json --seconds=0.3 --rounds=1 --warm-up=1".split(" ")));
         List<ProcessHandle> nodes;

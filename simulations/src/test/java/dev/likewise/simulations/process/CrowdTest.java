@@ -3,6 +3,7 @@ package dev.likewise.simulations.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,16 +85,9 @@ class CrowdTest {
     }
 
     private BufferedReader gather(String url) throws IOException {
-        crowd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Crowd.class.getName(),
-                        Integer.toString(URI.create(url).getPort()),
-                        Integer.toString(IDLE),
-                        Integer.toString(SLOW))
+        List<String> command = Jvm.command(Crowd.class.getName(), "-Xmx256m");
+        Stream.of(URI.create(url).getPort(), IDLE, SLOW).map(String::valueOf).forEach(command::add);
+        crowd = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         return crowd.inputReader(StandardCharsets.UTF_8);

@@ -23,6 +23,7 @@ import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.admin.DumpLine;
 import dev.likewise.node.json.JsonText;
+import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -205,13 +206,7 @@ class ColdStorageTest {
     }
 
     private Process startCommand(Forum node) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
+        List<String> line = Jvm.command(Main.class.getName());
         line.addAll(List.of("archive", "--to", place, "--url", node.url(), "--flush-every", "20ms"));
         line.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(line)

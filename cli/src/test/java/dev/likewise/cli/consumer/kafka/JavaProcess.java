@@ -1,10 +1,10 @@
 package dev.likewise.cli.consumer.kafka;
 
+import dev.likewise.testkit.Jvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -17,24 +17,17 @@ public final class JavaProcess implements AutoCloseable {
     /** @param log the process appends all its output to this file */
     public JavaProcess(Path log, Map<String, String> environment, String mainClass, String... arguments) {
         this.log = log;
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = Jvm.command(
+                JavaProcess.class.getName(),
                 "-Xms128m",
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
                 // Tests start many JVMs, and each spends much of its start on checking classes.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
                 // Native libraries are unpacked there, and a killed process does not remove them.
                 "-Djava.io.tmpdir=" + log.toAbsolutePath().getParent(),
-                "-Djava.library.path=" + System.getProperty("java.library.path"),
-                "-Dlog=INFO",
-                "-cp",
-                System.getProperty("java.class.path"),
-                JavaProcess.class.getName(),
-                mainClass));
+                "-Dlog=INFO");
+        command.add(mainClass);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)

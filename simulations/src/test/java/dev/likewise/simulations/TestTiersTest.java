@@ -1,6 +1,8 @@
 package dev.likewise.simulations;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -55,16 +57,22 @@ class TestTiersTest {
                 }
             });
 
+    private static final JavaClasses TESTS = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("TestTiersTest$"))
+            .importPaths(MODULES.stream()
+                    .map(module -> ROOT.resolve(module).resolve("target/test-classes"))
+                    .toList());
+
     @Test
     void defaultBuildNeitherSkipsTestsNorRaisesTheirTimeout() {
-        JavaClasses tests = new ClassFileImporter()
-                .withImportOption(location -> !location.contains("TestTiersTest$"))
-                .importPaths(MODULES.stream()
-                        .map(module -> ROOT.resolve(module).resolve("target/test-classes"))
-                        .toList());
+        assertThat(TESTS.size()).isGreaterThan(500);
+        RULE.check(TESTS);
+    }
 
-        assertThat(tests.size()).isGreaterThan(500);
-        RULE.check(tests);
+    @Test
+    void noTestOfAnyTierIsDisabled() {
+        noClasses().should().beAnnotatedWith(Disabled.class).check(TESTS);
+        noMethods().should().beAnnotatedWith(Disabled.class).check(TESTS);
     }
 
     @Test

@@ -324,17 +324,18 @@ class ChangeStreamTest {
 
     @Test
     void burstOfClientsCannotExceedTheLimit() {
-        int limit = TestSettings.usual().followersMax();
+        int limit = 4;
         List<RawClient> clients = new ArrayList<>();
-        try {
+        try (RunningNode small = new RunningNode(TestSettings.withFollowersMax(limit))) {
             // No stream can begin before all requests have been sent.
-            synchronized (running.node.events) {
-                for (int i = 0; i < limit + 20; i++) {
-                    clients.add(running.raw()
-                            .send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n"));
-                }
+            small.node.events.stallReads();
+            for (int i = 0; i < limit + 20; i++) {
+                clients.add(small.raw()
+                        .send("GET /v1/changes HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n"));
             }
-            await().during(Duration.ofMillis(500)).until(() -> running.http.followers() == limit);
+            small.node.events.resumeReads();
+
+            await().during(Duration.ofMillis(500)).until(() -> small.http.followers() == limit);
         } finally {
             clients.forEach(RawClient::close);
         }

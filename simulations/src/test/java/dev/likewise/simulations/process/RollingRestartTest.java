@@ -35,9 +35,6 @@ class RollingRestartTest {
     /** The pause of a client between two users. */
     private static final long PAUSE_MILLIS = 50;
 
-    /** Six JVMs share the machine, and none lives long enough for the second compiler. */
-    private static final String QUICK = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1";
-
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -97,7 +94,7 @@ class RollingRestartTest {
         }
         for (NodeProcess node : nodes) {
             // The timeouts are long, because a busy machine must not look like a dead sibling here.
-            node.under("env", QUICK, "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
+            node.under("env", "LIKEWISE_ACKS_TIMEOUT=5s", "LIKEWISE_FORWARD_TIMEOUT=5s");
             node.start(nodes);
         }
         nodes.forEach(NodeProcess::awaitReady);

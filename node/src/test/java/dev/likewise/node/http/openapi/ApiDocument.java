@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ public final class ApiDocument {
     private static final Pattern ANYWHERE = Pattern.compile("any request can meet: ([0-9, \\n]+)\\.");
 
     private final JsonNode root;
-    private final List<Operation> operations = new ArrayList<>();
+    private final Map<String, Operation> operations = new LinkedHashMap<>();
 
     private ApiDocument(JsonNode root) {
         this.root = root;
@@ -30,7 +32,8 @@ public final class ApiDocument {
             String pointer = Pointers.down("/paths", template);
             names(at(pointer)).stream()
                     .filter(METHODS::contains)
-                    .forEach(method -> operations.add(new Operation(this, template, method)));
+                    .map(method -> new Operation(this, template, method))
+                    .forEach(operation -> operations.put(operation.name(), operation));
         }
     }
 
@@ -52,14 +55,12 @@ public final class ApiDocument {
 
     /** All operations in the order of the document. */
     public List<Operation> operations() {
-        return List.copyOf(operations);
+        return List.copyOf(operations.values());
     }
 
     /** One by its name, as {@code GET /v1/likes}. */
     public Optional<Operation> operation(String name) {
-        return operations.stream()
-                .filter(operation -> operation.name().equals(name))
-                .findFirst();
+        return Optional.ofNullable(operations.get(name));
     }
 
     /** The statuses for which {@code default} stands. */

@@ -20,11 +20,11 @@ final class StrictSchemas {
     private static final String COMPONENTS = "#/components/schemas/";
     private static final String DEFINITIONS = "#/$defs/";
     private static final String TIME = "^\\d{4}-\\d{2}-\\d{2}T\\d{2}:\\d{2}:\\d{2}\\.\\d{3}Z$";
+    private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(VersionFlag.V202012);
+    private static final SchemaValidatorsConfig CONFIG =
+            SchemaValidatorsConfig.builder().formatAssertionsEnabled(true).build();
 
     private final ApiDocument document;
-    private final JsonSchemaFactory factory = JsonSchemaFactory.getInstance(VersionFlag.V202012);
-    private final SchemaValidatorsConfig config =
-            SchemaValidatorsConfig.builder().formatAssertionsEnabled(true).build();
     private final Map<String, JsonSchema> compiled = new HashMap<>();
 
     StrictSchemas(ApiDocument document) {
@@ -41,7 +41,7 @@ final class StrictSchemas {
 
     /** What the schema at a place has against the rules for schemas themselves. */
     List<String> complaintsOfSchema(String pointer) {
-        JsonSchema rules = factory.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"), config);
+        JsonSchema rules = FACTORY.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"), CONFIG);
         return rules.validate(document.root().at(pointer)).stream()
                 .map(ValidationMessage::getMessage)
                 .sorted()
@@ -56,7 +56,7 @@ final class StrictSchemas {
         ObjectNode definitions = object.objectNode();
         define(object, definitions);
         object.set("$defs", definitions);
-        return factory.getSchema(object, config);
+        return FACTORY.getSchema(object, CONFIG);
     }
 
     /** Adds only the schemas that one refers to, because the validator compiles all that it gets. */

@@ -8,6 +8,8 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/likewise-ci.XXXXXX")
 # Programs that Debian does not package. They are kept between runs.
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/likewise-ci
 PATH=$PATH:/usr/sbin:/sbin
+# The optimizing compiler costs more CPU time than it saves in a JVM that runs for a minute.
+short_lived_jvm=-XX:TieredStopAtLevel=1
 # The processes to stop on exit. A negative number is a process group.
 children=()
 
@@ -76,8 +78,10 @@ install_node_js() {
     install npm npm
 }
 
+# After .ci/run has built everything, the compiler's change detection would only rebuild whole modules needlessly.
 maven() {
-    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} "$@"
+    mvn -B -Dstyle.color=never ${TRACES:+"-Dtraces=$TRACES"} \
+        ${LIKEWISE_NO_BUILD:+-Dmaven.compiler.useIncrementalCompilation=false} "$@"
 }
 
 # run_tests NAME ARGUMENT…: runs tests, with their reports in MODULE/target/surefire-reports-NAME. It stops before the
@@ -115,7 +119,8 @@ start_node() {
     shift
     # Builds the jars if they are stale.
     ./likewise --version >/dev/null
-    ./likewise node --cluster ci --region us --name us-1 --data "$scratch/data" --found \
+    LIKEWISE_JAVA_OPTS=$short_lived_jvm \
+        ./likewise node --cluster ci --region us --name us-1 --data "$scratch/data" --found \
         --http "$address:8080" --admin "$address:7080" --gossip "$address:9080" "$@" >"$scratch/node.log" 2>&1 &
     children+=($!)
     until curl -sf -o /dev/null "http://$address:7080/readyz"; do

@@ -14,7 +14,7 @@ public record AudienceSettings(
 
         @Setting(
                 name = "views-memory-bytes",
-                value = "16MiB",
+                value = "a thirty-second of the heap, at most 16MiB",
                 range = "1KiB to 4GiB",
                 help = "The memory for views that are not written yet. When it is full, views get 503.")
         long memoryBytes,

@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.Map;
 
 /**
  * The default sizes of caches and buffers, in bytes. With the Java heap and the JVM itself they take nine tenths of the
@@ -11,9 +12,10 @@ import java.lang.management.ManagementFactory;
  * @param registerFilter the filter of absent registers, in the heap
  * @param blockCache RocksDB's blocks, with indexes and filters
  * @param writeBuffer RocksDB's memtables; while they are flushed there may be as much again
- * @param direct network buffers and bodies
+ * @param direct network buffers
+ * @param heap the largest size of the Java heap, from which the budgets of clients are derived
  */
-public record MemoryShares(long countCache, long registerFilter, long blockCache, long writeBuffer, long direct) {
+public record MemoryShares(long countCache, long registerFilter, long blockCache, long writeBuffer, long direct, long heap) {
     private static final long MIB = 1L << 20;
     /** An estimate for classes, compiled code, the collector's tables and stacks. */
     static final long JVM = 160 * MIB;
@@ -41,7 +43,33 @@ public record MemoryShares(long countCache, long registerFilter, long blockCache
                 Math.min(32 * MIB, Math.max(MIB, percent(4, heap))),
                 Math.min(256 * MIB, percent(35, outside)),
                 Math.min(48 * MIB, percent(8, outside)),
-                Math.min(heap, percent(30, outside)));
+                Math.min(heap, percent(30, outside)),
+                heap);
+    }
+
+    /** The default of {@code connections-max}. TLS needs several times the memory of a plain connection. */
+    int connections(boolean tls) {
+        return (int) Math.min(16_384, heap / (tls ? 128 << 10 : 32 << 10));
+    }
+
+    /** The defaults of the settings that depend on memory, by name. */
+    Map<String, Long> defaults() {
+        return Map.of(
+                "count-cache-bytes", countCache,
+                "register-filter-bytes", registerFilter,
+                "block-cache-bytes", blockCache,
+                "write-buffer-bytes", writeBuffer,
+                "connections-max", (long) connections(false),
+                // The largest batch must fit.
+                "bodies-bytes-max", wholeMib(Math.max(12 * MIB, Math.min(64 * MIB, heap / 12))),
+                "requests-bytes-max", wholeMib(Math.min(heap / 10, direct / 2)),
+                "responses-bytes-max", wholeMib(Math.min(heap / 16, direct / 3)),
+                "views-memory-bytes", wholeMib(Math.min(16 * MIB, heap / 32)),
+                "live-watched-max", Math.min(1_000_000, heap / (8 << 10)));
+    }
+
+    private static long wholeMib(long bytes) {
+        return Math.max(MIB, bytes / MIB * MIB);
     }
 
     private static long percent(int share, long bytes) {

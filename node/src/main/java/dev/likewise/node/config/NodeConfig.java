@@ -46,6 +46,12 @@ public final class NodeConfig {
                     .filter(name -> !given.containsKey(name))
                     .forEach(name -> values.put(name, List.of(0)));
         }
+        if (values.get("rate-address").equals(List.of(0)) && !given.containsKey("address-share")) {
+            values.put("address-share", List.of(0));
+        }
+        if (given.containsKey("tls-cert-file") && !given.containsKey("connections-max")) {
+            values.put("connections-max", List.of(MemoryShares.here().connections(true)));
+        }
         ITEMS.values().stream()
                 .filter(item -> !item.setting().fixed())
                 .forEach(item -> effective.put(item.name(), item.show(values.get(item.name()))));

@@ -6,6 +6,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,17 +50,11 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
     private static Map<String, Long> ofMachine() {
         long processors = Runtime.getRuntime().availableProcessors();
         long half = Math.min(256, Math.max(1, processors / 2));
-        MemoryShares memory = MemoryShares.here();
-        return Map.of(
-                "writers", half,
-                "auth-threads", half,
-                "read-threads", Math.min(256, Math.max(4, processors)),
-                "count-cache-bytes", memory.countCache(),
-                "register-filter-bytes", memory.registerFilter(),
-                "block-cache-bytes", memory.blockCache(),
-                "write-buffer-bytes", memory.writeBuffer(),
-                "bodies-bytes-max", Math.min(64L << 20, memory.direct() / 2),
-                "live-watched-max", Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 4_096));
+        Map<String, Long> defaults = new HashMap<>(MemoryShares.here().defaults());
+        defaults.put("writers", half);
+        defaults.put("auth-threads", half);
+        defaults.put("read-threads", Math.min(256, Math.max(4, processors)));
+        return Map.copyOf(defaults);
     }
 
     /** The settings of a record, in the order of its components. */

@@ -701,9 +701,10 @@ public record Settings(
     public record ServingSettings(
             @Setting(
                     name = "connections-max",
-                    value = "16384",
+                    value = "one for each 32 KiB of heap, at most 16,384",
                     range = "1 to 1000000",
-                    help = "Connections that clients may have open together.")
+                    help = "Connections that clients may have open together. With tls-cert-file, the default is one"
+                            + " for each 128 KiB of heap.")
             int connectionsMax,
 
             @Setting(
@@ -718,10 +719,33 @@ public record Settings(
 
             @Setting(
                     name = "bodies-bytes-max",
-                    value = "half of the memory for network buffers, at most 64MiB",
+                    value = "a twelfth of the heap, from 12MiB to 64MiB",
                     range = "1MiB to 1024GiB",
-                    help = "Memory for the bodies of all unanswered requests of a port. Further requests get 503.")
+                    help = "Memory for the bodies of all pending requests, both as sent and decompressed.")
             long bodiesBytesMax,
+
+            @Setting(
+                    name = "requests-bytes-max",
+                    value = "a tenth of the heap, at most half of the memory for network buffers",
+                    range = "1MiB to 1024GiB",
+                    help = "Memory for incomplete messages and for the headers of all pending requests. An open"
+                            + " WebSocket or event stream holds about 3 KiB of it.")
+            long requestsBytesMax,
+
+            @Setting(
+                    name = "responses-bytes-max",
+                    value = "a sixteenth of the heap, at most a third of the memory for network buffers",
+                    range = "1MiB to 1024GiB",
+                    help = "Memory for the responses that clients have not read yet.")
+            long responsesBytesMax,
+
+            @Setting(
+                    name = "address-share",
+                    value = "25",
+                    range = "0 to 100",
+                    help = "The percentage of a budget's unused part that one address, or one /64 of IPv6, may"
+                            + " hold; 0 for no limit. The default is 0 if rate-address is 0.")
+            int addressSharePercent,
 
             @Setting(
                     name = "read-threads",
@@ -781,7 +805,7 @@ public record Settings(
 
             @Setting(
                     name = "live-watched-max",
-                    value = "one for each 4 KiB of heap, at most 1,000,000",
+                    value = "one for each 8 KiB of heap, at most 1,000,000",
                     range = "0 to 100000000",
                     help = "Posts that all clients together may watch. A post with two watchers counts twice."
                             + " Further clients get 503.")

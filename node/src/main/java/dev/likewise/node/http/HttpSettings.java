@@ -1,9 +1,14 @@
 package dev.likewise.node.http;
 
+import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.CpuBudget;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
+import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.config.Settings.ServingSettings;
 import dev.likewise.node.config.Settings.VisitorSettings;
@@ -17,6 +22,7 @@ import dev.likewise.node.security.TlsFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -65,7 +71,14 @@ public record HttpSettings(
     private static final int READ_QUEUE_MAX = 1_024;
     private static final int BATCHES_MAX = 16;
     private static final int FOLLOWERS_MAX = 100;
-    private static final int RATE_BUCKETS_MAX = 100_000;
+    private static final int RATE_BUCKETS_MAX = (int) Math.min(100_000, MemoryShares.here().heap() / (32 << 10));
+    private static final int VISITOR_CHECKS_MAX = 1_024;
+
+    /** An address gets this much time of the event loops for each request that it may send, about five times the need. */
+    private static final long CPU_MICROS_PER_REQUEST = 250;
+
+    /** A lower {@code rate-address} does not lower the CPU time, which also pays for TLS handshakes. */
+    private static final int CPU_REQUESTS_MIN = 200;
 
     public HttpSettings {
         corsOrigins = List.copyOf(corsOrigins);
@@ -131,7 +144,10 @@ public record HttpSettings(
                         limits.pipelinedMax(),
                         serving.connectionsMax(),
                         limits.http2StreamsMax(),
-                        serving.bodiesBytesMax()),
+                        serving.bodiesBytesMax(),
+ serving.requestsBytesMax(),
+ serving.responsesBytesMax(),
+ serving.addressSharePercent()),
                 new Timeouts(
                         serving.idleMillis(),
                         timeouts.requestMillis(),
@@ -166,6 +182,34 @@ public record HttpSettings(
                 config.settings().comments(),
                 config.settings().audience(),
                 access.insecure());
+    }
+
+    /** Returns new, empty budgets for the clients of the public port and the Redis port. */
+    public Budgets publicBudgets() {
+        Rate address = rates.address();
+        return budgets(address.isOn() ? Math.max(CPU_REQUESTS_MIN, address.perSecond()) * CPU_MICROS_PER_REQUEST : 0);
+    }
+
+    /** The admin port has separate budgets, so that it works during an attack. A gateway's link may use any CPU time. */
+    Budgets adminBudgets() {
+        return budgets(0);
+    }
+
+    private Budgets budgets(long cpuMicrosPerSecond) {
+        return new Budgets(
+                Map.of(
+                        Resource.CONNECTIONS, (long) limits.connectionsMax(),
+                        Resource.REQUEST_BYTES, limits.requestsBytesMax(),
+                        Resource.BODY_BYTES, limits.bodiesBytesMax(),
+                        Resource.RESPONSE_BYTES, limits.responsesBytesMax(),
+                        Resource.SUBSCRIPTIONS, (long) live.watchedMax(),
+                        Resource.CHANGE_STREAMS, (long) followersMax,
+                        Resource.VIEW_BYTES, audience.memoryBytes(),
+                        Resource.QUEUED_READS, (long) readQueueMax,
+                        Resource.QUEUED_TOKEN_CHECKS, (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
+                limits.addressSharePercent(),
+                new CpuBudget(cpuMicrosPerSecond),
+                peer -> rates.trustedProxies().stream().anyMatch(block -> block.contains(peer)));
     }
 
     private static void requireSafe(String name, InetSocketAddress address, boolean anywhere, String remedy) {

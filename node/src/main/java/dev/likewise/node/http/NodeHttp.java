@@ -1,6 +1,7 @@
 package dev.likewise.node.http;
 
 import dev.likewise.node.api.Reads.CountWatch;
+import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
@@ -43,6 +44,7 @@ public final class NodeHttp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
 
     private final EventLoops loops;
+    private final Budgets budgets;
     private final ReadPool pool;
     private final Auth auth;
     private final RateLimits rates;
@@ -102,6 +104,7 @@ public final class NodeHttp implements AutoCloseable {
             LongSupplier nanos)
             throws IOException {
         Filter.requireToken(settings.comments());
+        budgets = settings.publicBudgets();
         auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters());
         loops = new EventLoops(settings.eventLoops());
         pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
@@ -125,6 +128,7 @@ public final class NodeHttp implements AutoCloseable {
                     "admin",
                     settings.admin(),
                     settings.adminTls(),
+ settings.adminBudgets(),
                     new Dispatcher(
                             new Router(role.adminRoutes()),
                             auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
@@ -141,6 +145,7 @@ public final class NodeHttp implements AutoCloseable {
                     "http",
                     settings.http(),
                     settings.tls(),
+ budgets,
                     new Dispatcher(
                             new Router(with(
                                     with(publicRoutes(settings, cors), role.routesForGateways()),
@@ -185,6 +190,7 @@ public final class NodeHttp implements AutoCloseable {
             String setting,
             InetSocketAddress address,
             Optional<TlsFiles> tls,
+            Budgets budgets,
             Dispatcher dispatcher,
             HttpSettings settings,
             HttpBackend.Core backend)
@@ -194,7 +200,7 @@ public final class NodeHttp implements AutoCloseable {
         Optional<Tls> certificate = tls.isPresent() ? Optional.of(Tls.open(tls.get())) : Optional.empty();
         try {
             return new HttpServer(
-                    loops, address, dispatcher, common, settings.timeouts(), backend.clock(), certificate);
+                    loops, address, dispatcher, budgets, common, settings.timeouts(), backend.clock(), certificate);
         } catch (IOException e) {
             throw new ListenException(setting, address, e.getCause());
         }

@@ -104,6 +104,7 @@ class AutobahnTest {
                         loops,
                         free,
                         dispatcher,
+                        HttpSettings.of(free, free).publicBudgets(),
                         HeaderBlock.EMPTY,
                         Timeouts.DEFAULT,
                         Clock.systemUTC(),

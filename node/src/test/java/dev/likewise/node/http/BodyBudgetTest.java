@@ -29,7 +29,7 @@ class BodyBudgetTest {
     private RunningNode running = with(Timeouts.DEFAULT);
 
     private static RunningNode with(Timeouts timeouts) {
-        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, BUDGET_BYTES);
+        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, BUDGET_BYTES, 64L << 20, 64L << 20, 0);
         return new RunningNode(TestSettings.with(limits, timeouts, List.of()));
     }
 

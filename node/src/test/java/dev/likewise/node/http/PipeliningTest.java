@@ -159,7 +159,7 @@ class PipeliningTest {
 
     @Test
     void theOnlyRequestThatMayBeOpenCanSendItsBody() {
-        Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 1, 64, 128, 64L << 20);
+        Limits one = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 1, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
         try (RunningNode narrow = new RunningNode(TestSettings.with(one, Limits.Timeouts.DEFAULT, List.of()));
                 RawClient client = narrow.raw()) {
             client.request(

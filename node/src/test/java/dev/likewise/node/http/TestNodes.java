@@ -48,13 +48,13 @@ final class TestNodes {
     }
 
     static RunningNode withSmallBodies() {
-        Limits limits = new Limits(16 << 10, 16 << 10, 256, 256, 8, 64, 128, 64L << 20);
+        Limits limits = new Limits(16 << 10, 16 << 10, 256, 256, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
         return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));
     }
 
     /** With no room for a body. */
     static RunningNode withFewBodies() {
-        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 256);
+        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 256, 64L << 20, 64L << 20, 0);
         return new RunningNode(TestSettings.with(limits, Timeouts.DEFAULT, List.of()));
     }
 

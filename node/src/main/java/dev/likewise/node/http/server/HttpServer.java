@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.bootstrap.ServerBootstrap;
@@ -71,6 +72,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final EventLoops loops;
     private final Dispatcher dispatcher;
+    private final Budgets budgets;
     private final HeaderBlock common;
     private final Timeouts timeouts;
     private final Clock clock;
@@ -94,6 +96,7 @@ public final class HttpServer implements AutoCloseable {
             EventLoops loops,
             InetSocketAddress address,
             Dispatcher dispatcher,
+            Budgets budgets,
             HeaderBlock common,
             Timeouts timeouts,
             Clock clock,
@@ -101,6 +104,7 @@ public final class HttpServer implements AutoCloseable {
             throws IOException {
         this.loops = loops;
         this.dispatcher = dispatcher;
+        this.budgets = budgets;
         this.common = common.and(dispatcher.cors().common());
         this.timeouts = timeouts;
         this.clock = clock;
@@ -189,6 +193,11 @@ public final class HttpServer implements AutoCloseable {
 
     Dispatcher dispatcher() {
         return dispatcher;
+    }
+
+    /** What the clients of this port are charged to. */
+    public Budgets budgets() {
+        return budgets;
     }
 
     public Limits limits() {

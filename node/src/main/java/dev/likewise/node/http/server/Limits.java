@@ -10,7 +10,10 @@ package dev.likewise.node.http.server;
  * @param pipelinedMax open requests on an HTTP/1.1 connection; then the server stops after the current read
  * @param connectionsMax open connections; the server closes further ones at once
  * @param http2StreamsMax open requests on an HTTP/2 connection; further ones get REFUSED_STREAM
- * @param bodiesBytesMax the bodies of all open requests together, as sent; further ones get 503
+ * @param bodiesBytesMax the bodies of all pending requests, both as sent and decompressed
+ * @param requestsBytesMax the rest of all pending requests, and all incomplete messages
+ * @param responsesBytesMax all responses that wait for their clients
+ * @param addressSharePercent how much of a budget's unused part one address may hold; 0 disables shares
  */
 public record Limits(
         int requestLineBytesMax,
@@ -20,9 +23,12 @@ public record Limits(
         int pipelinedMax,
         int connectionsMax,
         int http2StreamsMax,
-        long bodiesBytesMax) {
-    /** 16 KiB, 16 KiB, 1 MiB, 8 MiB, 128 requests, 16,384 connections, 128 requests, 64 MiB. */
-    public static final Limits DEFAULT = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 128, 16_384, 128, 64L << 20);
+        long bodiesBytesMax,
+ long requestsBytesMax,
+ long responsesBytesMax,
+ int addressSharePercent) {
+    /** 16 KiB, 16 KiB, 1 MiB, 8 MiB, 128 requests, 16,384 connections, 128 requests, three times 64 MiB, no shares. */
+    public static final Limits DEFAULT = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 128, 16_384, 128, 64L << 20, 64L << 20, 64L << 20, 0);
 
     public Limits {
         requireBetween("request-line-bytes-max", requestLineBytesMax, 256, 1 << 20);
@@ -33,6 +39,9 @@ public record Limits(
         requireBetween("connections-max", connectionsMax, 1, 1_000_000);
         requireBetween("http2-streams-max", http2StreamsMax, 1, 10_000);
         requireBetween("bodies-bytes-max", bodiesBytesMax, 256, 1L << 40);
+        requireBetween("requests-bytes-max", requestsBytesMax, 256, 1L << 40);
+        requireBetween("responses-bytes-max", responsesBytesMax, 256, 1L << 40);
+        requireBetween("address-share", addressSharePercent, 0, 100);
     }
 
     /** @throws IllegalArgumentException that names the limit, the value and what was expected */

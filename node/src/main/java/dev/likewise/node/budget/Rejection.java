@@ -1,0 +1,28 @@
+package dev.likewise.node.budget;
+
+import java.util.Locale;
+
+/** Why a budget has rejected a client. */
+public record Rejection(Resource resource, Cause cause) {
+    /** Which bound the client has reached. */
+    public enum Cause {
+        /** The budget is exhausted, so all clients are affected. */
+        LIMIT,
+        /** The client's address already holds its share, and other addresses are still served. */
+        SHARE;
+
+        /** The value of the label {@code cause} in metrics. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** An explanation for the client, with the remedy, in printable ASCII. */
+    public String message() {
+        return cause == Cause.SHARE
+                ? "this address has used its share of " + resource.description()
+                        + "; retry when its other requests have finished"
+                : "the server has reached its limit on " + resource.description() + " (" + resource.setting()
+                        + "); retry later or use another node";
+    }
+}

@@ -1,0 +1,48 @@
+package dev.likewise.node.budget;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts the rejections of one resource, and logs an offending address at most once a minute. Thread-safe. */
+final class Rejections {
+    private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Resource resource;
+    private final LongAdder byLimit = new LongAdder();
+    private final LongAdder byShare = new LongAdder();
+    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+    Rejections(Resource resource) {
+        this.resource = resource;
+    }
+
+    Optional<Rejection> add(Client client, Rejection.Cause cause) {
+        if (cause == Rejection.Cause.LIMIT) {
+            byLimit.increment();
+        } else {
+            byShare.increment();
+            log(client);
+        }
+        return Optional.of(new Rejection(resource, cause));
+    }
+
+    private void log(Client client) {
+        long now = System.nanoTime();
+        long next = nextLogNanos.get();
+        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies",
+                    client,
+                    resource.description());
+        }
+    }
+
+    Usage usage(long used, long limit) {
+        return new Usage(resource, used, limit, byLimit.sum(), byShare.sum());
+    }
+}

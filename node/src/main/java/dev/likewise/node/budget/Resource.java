@@ -1,0 +1,50 @@
+package dev.likewise.node.budget;
+
+import java.util.Locale;
+
+/** Everything that a client can make a node or gateway hold or do. */
+public enum Resource {
+    /** Open connections of the public port and the Redis port. */
+    CONNECTIONS("open connections", "connections-max"),
+    /** Bytes of incomplete messages, and of the requests that are pending or whose response is a stream. */
+    REQUEST_BYTES("memory for pending requests", "requests-bytes-max"),
+    /** Bytes of request bodies, both as received and decompressed, and of Redis commands. */
+    BODY_BYTES("memory for request bodies", "bodies-bytes-max"),
+    /** Bytes that wait for a client to read them. */
+    RESPONSE_BYTES("memory for unsent responses", "responses-bytes-max"),
+    /** Subscriptions to posts. A post with two subscribers counts twice. */
+    SUBSCRIPTIONS("subscriptions to live counts", "live-watched-max"),
+    /** Open streams of the change feed. */
+    CHANGE_STREAMS("streams of changes", "events-followers-max"),
+    /** Bytes of the views that have not been written yet. */
+    VIEW_BYTES("memory for unwritten views", "views-memory-bytes"),
+    /** Disk reads and decompressions that wait for a read thread. */
+    QUEUED_READS("queued reads", "read-threads"),
+    /** Signature checks that wait for a thread. */
+    QUEUED_TOKEN_CHECKS("queued token checks", "the number of processors"),
+    /** The CPU time of the event loops, which {@link CpuBudget} limits by rate. */
+    EVENT_LOOP_TIME("CPU time", "rate-address");
+
+    private final String description;
+    private final String setting;
+
+    Resource(String description, String setting) {
+        this.description = description;
+        this.setting = setting;
+    }
+
+    /** The value of the label {@code resource} in metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** A noun phrase for messages. */
+    public String description() {
+        return description;
+    }
+
+    /** What an operator raises to provide more of the resource. */
+    public String setting() {
+        return setting;
+    }
+}

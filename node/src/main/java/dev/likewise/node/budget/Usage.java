@@ -1,0 +1,11 @@
+package dev.likewise.node.budget;
+
+/**
+ * The state of one budget, for metrics and health checks.
+ *
+ * @param used in the resource's unit; 0 for a resource that is limited by rate
+ * @param limit in the same unit; 0 for a resource that is limited by rate
+ * @param rejectedByLimit rejections since the start because the budget was exhausted
+ * @param rejectedByShare rejections since the start because an address held its share
+ */
+public record Usage(Resource resource, long used, long limit, long rejectedByLimit, long rejectedByShare) {}

@@ -176,8 +176,8 @@ groups:
           description: "Counts stay exact, but an earlier tap of a user may win over a later one. Correct the clock that differs from all others."
           runbook_url: docs/operations.md#likewiseclockoffset
       - alert: LikewiseShedding
-        # Ignores rate limits: a client that calls too often is no problem of the node.
-        expr: sum by (instance, reason) (rate(likewise_shed_total{reason!="rate"}[5m])) > 1
+        # Rate limits are no fault of the node, and budgets have their own alerts.
+        expr: sum by (instance, reason) (rate(likewise_shed_total{reason!~"rate|budget"}[5m])) > 1
         for: 5m
         labels:
           severity: warning
@@ -185,6 +185,26 @@ groups:
           summary: "{{ $labels.instance }} sheds {{ $value | humanize }} a second: {{ $labels.reason }}"
           description: "Clients are told to try again. Check the disk and the processors of the node. Send clients elsewhere if it is the load."
           runbook_url: docs/operations.md#likewiseshedding
+      - alert: LikewiseBudgetExhausted
+        # One burst leaves the window before the alert fires.
+        expr: sum by (instance, resource) (rate(likewise_budget_rejections_total{cause="limit"}[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has exhausted its budget for {{ $labels.resource }}"
+          description: "Clients at any address may be rejected and told to retry. If this is an attack from many addresses, block it upstream. Otherwise raise the limit or add nodes."
+          runbook_url: docs/operations.md#likewisebudgetexhausted
+      - alert: LikewiseAddressOverShare
+        # One burst leaves the window before the alert fires.
+        expr: sum by (instance, resource) (rate(likewise_budget_rejections_total{cause="share"}[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} rejects an address that exceeds its share of {{ $labels.resource }}"
+          description: "Clients at other addresses are still served. The log names the address. If it is your proxy, add it to trusted-proxies. Otherwise consider blocking it."
+          runbook_url: docs/operations.md#likewiseaddressovershare
       - alert: LikewiseViewsDropped
         # One burst leaves the window before the alert fires.
         expr: sum by (instance) (rate(likewise_views_dropped_total[5m])) > 0

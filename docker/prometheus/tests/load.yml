@@ -46,6 +46,48 @@ tests:
               summary: 'us-1 sheds 3 a second: taps'
               description: "Clients are told to try again. Check the disk and the processors of the node. Send clients elsewhere if it is the load."
               runbook_url: docs/operations.md#likewiseshedding
+  - name: LikewiseBudgetExhausted fires for continued rejections, but not for one burst
+    interval: 1m
+    input_series:
+      - series: 'likewise_budget_rejections_total{instance="us-1",resource="connections",cause="limit"}'
+        values: '0+5x30'
+      - series: 'likewise_budget_rejections_total{instance="us-1",resource="body_bytes",cause="limit"}'
+        values: '0 900x30'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LikewiseBudgetExhausted
+      - eval_time: 7m
+        alertname: LikewiseBudgetExhausted
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              resource: 'connections'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has exhausted its budget for connections'
+              description: "Clients at any address may be rejected and told to retry. If this is an attack from many addresses, block it upstream. Otherwise raise the limit or add nodes."
+              runbook_url: docs/operations.md#likewisebudgetexhausted
+  - name: LikewiseAddressOverShare fires for continued rejections, but not for one burst
+    interval: 1m
+    input_series:
+      - series: 'likewise_budget_rejections_total{instance="us-1",resource="connections",cause="share"}'
+        values: '0+5x30'
+      - series: 'likewise_budget_rejections_total{instance="us-1",resource="body_bytes",cause="share"}'
+        values: '0 900x30'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LikewiseAddressOverShare
+      - eval_time: 7m
+        alertname: LikewiseAddressOverShare
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              resource: 'connections'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 rejects an address that exceeds its share of connections'
+              description: "Clients at other addresses are still served. The log names the address. If it is your proxy, add it to trusted-proxies. Otherwise consider blocking it."
+              runbook_url: docs/operations.md#likewiseaddressovershare
   - name: a disk with a tenth left is told
     interval: 1m
     input_series:

@@ -226,6 +226,7 @@ final class NodeInstance implements AutoCloseable {
                 engine,
                 siblings,
                 counters,
+                () -> servers().map(http -> http.budgets().usage()).orElse(List.of()),
                 auditor,
                 division,
                 config.settings().audit().everyMillis(),

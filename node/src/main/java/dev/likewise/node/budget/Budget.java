@@ -90,6 +90,20 @@ public final class Budget {
             }
         }
 
+        /**
+         * Like {@link #grow}, but needs only one unused unit, so the budget may be overdrawn once. This lets a trusted client
+         * get an item that is larger than a small budget, such as a page of an export.
+         */
+        public Optional<Rejection> growIfNotExhausted(long delta) {
+            synchronized (Budget.this) {
+                Optional<Rejection> rejection = check(client, Math.min(1, delta));
+                if (rejection.isEmpty()) {
+                    force(delta);
+                }
+                return rejection;
+            }
+        }
+
         /** Sets the amount, which is at least 0. Shrinking always succeeds. */
         public Optional<Rejection> resize(long total) {
             synchronized (Budget.this) {
@@ -123,12 +137,6 @@ public final class Budget {
         public void release() {
             synchronized (Budget.this) {
                 force(-amount);
-            }
-        }
-
-        public long amount() {
-            synchronized (Budget.this) {
-                return amount;
             }
         }
     }

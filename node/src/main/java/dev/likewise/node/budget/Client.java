@@ -23,7 +23,9 @@ public record Client(int addressBytes, long prefix) {
     /** Returns the first address of this client; empty for {@link #TRUSTED}. */
     public byte[] address() {
         ByteBuffer bytes = ByteBuffer.allocate(addressBytes);
-        return (isTrusted() ? bytes : addressBytes == Integer.BYTES ? bytes.putInt((int) prefix) : bytes.putLong(prefix))
+        return (isTrusted()
+                        ? bytes
+                        : addressBytes == Integer.BYTES ? bytes.putInt((int) prefix) : bytes.putLong(prefix))
                 .array();
     }
 

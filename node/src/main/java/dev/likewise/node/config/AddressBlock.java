@@ -21,7 +21,7 @@ public record AddressBlock(InetAddress first, int bits) {
      *
      * @throws IllegalArgumentException if the text is neither, or the address has bits after the prefix
      */
-    static AddressBlock parse(String text) {
+    public static AddressBlock parse(String text) {
         Matcher form = FORM.matcher(text);
         InetAddress first = form.matches() ? address(form.group(1)) : null;
         if (first == null) {

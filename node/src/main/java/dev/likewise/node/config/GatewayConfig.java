@@ -96,8 +96,15 @@ public final class GatewayConfig {
             "filter-late",
             "filter-taps");
 
-    /** Where a gateway's default is not a node's. Its read threads wait for the network, so it needs more of them. */
-    static final Map<String, String> DEFAULTS = Map.of("name", "gateway", "read-threads", "64");
+    /**
+     * Where a gateway's default is not a node's. Its read threads wait for the network, so it needs more of them, but each
+     * may hold several copies of the largest page.
+     */
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "name",
+            "gateway",
+            "read-threads",
+            Long.toString(Math.max(4, Math.min(64, MemoryShares.here().heap() / (32 << 20)))));
 
     /** Settings that a node needs and a gateway never reads. */
     private static final Map<String, String> UNUSED =

@@ -15,7 +15,8 @@ import java.util.Map;
  * @param direct network buffers
  * @param heap the largest size of the Java heap, from which the budgets of clients are derived
  */
-public record MemoryShares(long countCache, long registerFilter, long blockCache, long writeBuffer, long direct, long heap) {
+public record MemoryShares(
+        long countCache, long registerFilter, long blockCache, long writeBuffer, long direct, long heap) {
     private static final long MIB = 1L << 20;
     /** An estimate for classes, compiled code, the collector's tables and stacks. */
     static final long JVM = 160 * MIB;
@@ -55,17 +56,27 @@ public record MemoryShares(long countCache, long registerFilter, long blockCache
     /** The defaults of the settings that depend on memory, by name. */
     Map<String, Long> defaults() {
         return Map.of(
-                "count-cache-bytes", countCache,
-                "register-filter-bytes", registerFilter,
-                "block-cache-bytes", blockCache,
-                "write-buffer-bytes", writeBuffer,
-                "connections-max", (long) connections(false),
+                "count-cache-bytes",
+                countCache,
+                "register-filter-bytes",
+                registerFilter,
+                "block-cache-bytes",
+                blockCache,
+                "write-buffer-bytes",
+                writeBuffer,
+                "connections-max",
+                (long) connections(false),
                 // The largest batch must fit.
-                "bodies-bytes-max", wholeMib(Math.max(12 * MIB, Math.min(64 * MIB, heap / 12))),
-                "requests-bytes-max", wholeMib(Math.min(heap / 10, direct / 2)),
-                "responses-bytes-max", wholeMib(Math.min(heap / 16, direct / 3)),
-                "views-memory-bytes", wholeMib(Math.min(16 * MIB, heap / 32)),
-                "live-watched-max", Math.min(1_000_000, heap / (8 << 10)));
+                "bodies-bytes-max",
+                wholeMib(Math.max(12 * MIB, Math.min(64 * MIB, heap / 12))),
+                "requests-bytes-max",
+                wholeMib(Math.min(heap / 10, direct / 2)),
+                "responses-bytes-max",
+                wholeMib(Math.min(heap / 16, direct / 3)),
+                "views-memory-bytes",
+                wholeMib(Math.min(16 * MIB, heap / 32)),
+                "live-watched-max",
+                Math.min(1_000_000, heap / (8 << 10)));
     }
 
     private static long wholeMib(long bytes) {

@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -54,6 +55,11 @@ final class Audience implements Route {
 
     List<RouteSpec> routes(AudienceSettings settings) {
         return List.of(AudienceApi.views(this), TrendingRoute.spec(services, settings, () -> Answers.await(trends())));
+    }
+
+    @Override
+    public Optional<String> bulkScope() {
+        return Optional.of(AudienceApi.VIEWS_SCOPE);
     }
 
     @Override

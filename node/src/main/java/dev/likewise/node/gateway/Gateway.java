@@ -71,7 +71,8 @@ public final class Gateway implements AutoCloseable {
         RemoteReads reads = new RemoteReads(cells, parts, following, cacheMillis);
         RemoteTaps taps = new RemoteTaps(cells, parts, reads, view, pauses);
         HttpCounters counters = new HttpCounters();
-        metrics = new GatewayMetrics(counters, Clock.systemUTC(), this::figures);
+        metrics = new GatewayMetrics(
+                counters, () -> http == null ? List.of() : http.budgets().usage(), Clock.systemUTC(), this::figures);
         Observed observed = new Observed(counters, metrics.requests(), metrics, HotPosts.NONE);
         backend = new HttpBackend.Core(taps, reads, reads, taps, view, Optional.empty(), observed, Clock.systemUTC());
     }

@@ -48,7 +48,7 @@ final class GatewayRole implements Role {
         comments = new Comments(cells, services, rates);
         audience = new Audience(cells, services, rates);
         feeds = new Feeds(cells, services, nanos);
-        followers = new ChangeStreams(settings.followersMax());
+        followers = new ChangeStreams();
         warming = new Warming(cells, backend.reads(), nanos);
     }
 
@@ -99,11 +99,6 @@ final class GatewayRole implements Role {
     /** A gateway keeps no writes. */
     @Override
     public void finish(long millis) {}
-
-    @Override
-    public int followers() {
-        return followers.following();
-    }
 
     @Override
     public void close() {

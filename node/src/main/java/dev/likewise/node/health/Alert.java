@@ -120,6 +120,18 @@ public enum Alert {
             SAFE,
             "Clients are told to try again.",
             "Check the disk and the processors of the node. Send clients elsewhere if it is the load."),
+    BUDGET_EXHAUSTED(
+            WARNING,
+            "{} has exhausted its budget for {}",
+            SAFE,
+            "Clients at any address may be rejected and told to retry.",
+            "If this is an attack from many addresses, block it upstream. Otherwise raise the limit or add nodes."),
+    ADDRESS_OVER_SHARE(
+            WARNING,
+            "{} rejects an address that exceeds its share of {}",
+            SAFE,
+            "Clients at other addresses are still served.",
+            "The log names the address. If it is your proxy, add it to trusted-proxies. Otherwise consider blocking it."),
     VIEWS_DROPPED(
             WARNING,
             "{} drops views",

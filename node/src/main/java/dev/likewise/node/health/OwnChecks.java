@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -76,6 +77,7 @@ final class OwnChecks {
         otherRegions(facts);
         clocks();
         load();
+        budgets();
         errorBudget("taps", TAPS_FAILED_SHARE_MAX);
         errorBudget("reads", READS_FAILED_SHARE_MAX);
         keys(facts, now);
@@ -263,8 +265,9 @@ final class OwnChecks {
 
     private void load() {
         for (Reading shed : readings.all("likewise_shed_total")) {
-            // A client that calls too often is no trouble of the node.
-            if (!shed.label("reason").equals("rate") && readings.rate(shed) > SHEDS_PER_SECOND_MAX) {
+            // Rate limits are no fault of the node, and budgets have their own check.
+            if (!Set.of("rate", "budget").contains(shed.label("reason"))
+                    && readings.rate(shed) > SHEDS_PER_SECOND_MAX) {
                 add(
                         Alert.SHEDDING,
                         "",
@@ -285,6 +288,16 @@ final class OwnChecks {
             if (readings.rate(busiest) > SHARD_TIMES_MAX * readings.rate(shards.get(shards.size() / 2))) {
                 Step hottest = machine.likewise("see the hottest posts:", "trending --taps");
                 add(Alert.SHARD_IMBALANCE, "", List.of(hottest), busiest.label("shard"), node);
+            }
+        }
+    }
+
+    private void budgets() {
+        for (Reading rejections : readings.all("likewise_budget_rejections_total")) {
+            if (readings.rate(rejections) > 0) {
+                Alert alert =
+                        rejections.label("cause").equals("limit") ? Alert.BUDGET_EXHAUSTED : Alert.ADDRESS_OVER_SHARE;
+                add(alert, "", List.of(), node, rejections.label("resource"));
             }
         }
     }

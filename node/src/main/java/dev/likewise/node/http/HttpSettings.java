@@ -71,7 +71,8 @@ public record HttpSettings(
     private static final int READ_QUEUE_MAX = 1_024;
     private static final int BATCHES_MAX = 16;
     private static final int FOLLOWERS_MAX = 100;
-    private static final int RATE_BUCKETS_MAX = (int) Math.min(100_000, MemoryShares.here().heap() / (32 << 10));
+    private static final int RATE_BUCKETS_MAX =
+            (int) Math.min(100_000, MemoryShares.here().heap() / (32 << 10));
     private static final int VISITOR_CHECKS_MAX = 1_024;
 
     /** An address gets this much time of the event loops for each request that it may send, about five times the need. */
@@ -145,9 +146,9 @@ public record HttpSettings(
                         serving.connectionsMax(),
                         limits.http2StreamsMax(),
                         serving.bodiesBytesMax(),
- serving.requestsBytesMax(),
- serving.responsesBytesMax(),
- serving.addressSharePercent()),
+                        serving.requestsBytesMax(),
+                        serving.responsesBytesMax(),
+                        serving.addressSharePercent()),
                 new Timeouts(
                         serving.idleMillis(),
                         timeouts.requestMillis(),
@@ -206,7 +207,8 @@ public record HttpSettings(
                         Resource.CHANGE_STREAMS, (long) followersMax,
                         Resource.VIEW_BYTES, audience.memoryBytes(),
                         Resource.QUEUED_READS, (long) readQueueMax,
-                        Resource.QUEUED_TOKEN_CHECKS, (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
+                        Resource.QUEUED_TOKEN_CHECKS,
+                                (long) auth.jwt().map(JwtSettings::queueMax).orElse(VISITOR_CHECKS_MAX)),
                 limits.addressSharePercent(),
                 new CpuBudget(cpuMicrosPerSecond),
                 peer -> rates.trustedProxies().stream().anyMatch(block -> block.contains(peer)));

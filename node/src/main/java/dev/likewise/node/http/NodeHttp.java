@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.auth.Auth;
 import dev.likewise.node.http.auth.LoopbackGate;
@@ -105,13 +106,17 @@ public final class NodeHttp implements AutoCloseable {
             throws IOException {
         Filter.requireToken(settings.comments());
         budgets = settings.publicBudgets();
-        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters());
+        auth = Auth.start(
+                settings.auth(),
+                backend.clock(),
+                backend.observed().counters(),
+                budgets.of(Resource.QUEUED_TOKEN_CHECKS));
         loops = new EventLoops(settings.eventLoops());
-        pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
+        pool = new ReadPool(settings.readThreads(), budgets.of(Resource.QUEUED_READS));
         rates = new RateLimits(settings.rates(), settings.comments(), nanos);
         drainMillis = settings.drainMillis();
-        Services likes =
-                Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool, settings.comments());
+        Services likes = Services.of(
+                backend, auth.credentials(), settings.auth().likersVisibility(), pool, budgets, settings.comments());
         role = roles.apply(likes, rates);
         live = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());
@@ -128,13 +133,14 @@ public final class NodeHttp implements AutoCloseable {
                     "admin",
                     settings.admin(),
                     settings.adminTls(),
- settings.adminBudgets(),
+                    settings.adminBudgets(),
                     new Dispatcher(
                             new Router(role.adminRoutes()),
                             auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
                             Identification.OPERATOR,
                             Cors.NONE,
                             settings.limits(),
+                            pool,
                             Mount.NONE,
                             backend.observed().requests()),
                     settings,
@@ -145,7 +151,7 @@ public final class NodeHttp implements AutoCloseable {
                     "http",
                     settings.http(),
                     settings.tls(),
- budgets,
+                    budgets,
                     new Dispatcher(
                             new Router(with(
                                     with(publicRoutes(settings, cors), role.routesForGateways()),
@@ -154,6 +160,7 @@ public final class NodeHttp implements AutoCloseable {
                             rates.users(auth.credentials()),
                             cors,
                             settings.limits(),
+                            pool,
                             neighbours.<Mount>map(RegionsMount::new).orElse(Mount.NONE),
                             backend.observed().requests()),
                     settings,
@@ -312,19 +319,9 @@ public final class NodeHttp implements AutoCloseable {
         return rates.hint();
     }
 
-    /** How many bytes of clients' request bodies are held now. */
-    public long bodyBytesHeld() {
-        return publicPort.bodyBytesHeld();
-    }
-
-    /** The number of watched posts, summed over all clients. */
-    public int watchedPosts() {
-        return live.watched();
-    }
-
-    /** The number of clients that follow the changes. */
-    public int followers() {
-        return role.followers();
+    /** The budgets of the public port and the Redis port. */
+    public Budgets budgets() {
+        return budgets;
     }
 
     /** Stops both servers at once. Running reads finish first, so close the store after this call. */

@@ -35,7 +35,7 @@ final class NodeRole implements Role {
         this.rates = rates;
         comments = new CommentsApi(backend.core(), services, rates, settings.comments());
         audience = new AudienceApi(backend, services, rates, settings.audience());
-        streams = new ChangeStreams(settings.followersMax());
+        streams = new ChangeStreams();
         feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);
     }
@@ -93,11 +93,6 @@ final class NodeRole implements Role {
     @Override
     public void finish(long millis) throws InterruptedException {
         audience.finish(millis);
-    }
-
-    @Override
-    public int followers() {
-        return streams.following();
     }
 
     @Override

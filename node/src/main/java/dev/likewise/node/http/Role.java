@@ -40,9 +40,6 @@ public interface Role extends AutoCloseable {
     /** Writes all that waits in memory, while taps are still taken. Blocks for at most this long. */
     void finish(long millis) throws InterruptedException;
 
-    /** The number of clients that follow the changes. */
-    int followers();
-
     /** Also works without {@link #start}. */
     @Override
     void close();

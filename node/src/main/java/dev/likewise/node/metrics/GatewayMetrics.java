@@ -1,6 +1,7 @@
 package dev.likewise.node.metrics;
 
 import dev.likewise.node.api.GatewayStatus;
+import dev.likewise.node.budget.Usage;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -31,9 +32,10 @@ public final class GatewayMetrics extends ProcessMetrics {
             int unusableFiles) {}
 
     /** Registers all metrics. Their values are read at each scrape. */
-    public GatewayMetrics(HttpCounters counters, Clock clock, Supplier<Figures> figures) {
+    public GatewayMetrics(
+            HttpCounters counters, Supplier<List<Usage>> budgets, Clock clock, Supplier<Figures> figures) {
         super(counters);
-        TrafficMetrics traffic = new TrafficMetrics(counters);
+        TrafficMetrics traffic = new TrafficMetrics(counters, budgets);
         MultiCollector collector = () -> {
             Figures now = figures.get();
             MetricWriter out = new MetricWriter();

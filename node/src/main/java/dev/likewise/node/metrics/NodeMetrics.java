@@ -3,6 +3,7 @@ package dev.likewise.node.metrics;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.api.Divisions;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.budget.Usage;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.health.Readings.Reading;
@@ -45,7 +46,7 @@ public final class NodeMetrics extends ProcessMetrics {
     public NodeMetrics(Sources sources) {
         super(sources.counters());
         steps = new StepTimers(registry);
-        TrafficMetrics traffic = new TrafficMetrics(sources.counters());
+        TrafficMetrics traffic = new TrafficMetrics(sources.counters(), sources.budgets());
         ReplicaMetrics replica = new ReplicaMetrics(sources.view(), sources.cell(), sources.engine());
         LinkMetrics links = new LinkMetrics(sources.view(), sources.wallMicros());
         UpkeepMetrics upkeep = new UpkeepMetrics(sources);
@@ -104,6 +105,7 @@ public final class NodeMetrics extends ProcessMetrics {
             Engine engine,
             SiblingLinks siblings,
             HttpCounters counters,
+            Supplier<List<Usage>> budgets,
             Audits audits,
             Divisions divisions,
             long auditEveryMillis,

@@ -2,6 +2,8 @@ package dev.likewise.node.metrics;
 
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.HotPosts.Trend;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Usage;
 import dev.likewise.node.engine.EngineCounters;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
@@ -14,14 +16,17 @@ import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.HttpCounters.VisitorEvent;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Metrics of clients: taps, refusals, live counts, caches and hot posts. */
 final class TrafficMetrics {
     private static final int RANKS = 10;
 
     private final HttpCounters counters;
+    private final Supplier<List<Usage>> budgets;
 
-    TrafficMetrics(HttpCounters counters) {
+    TrafficMetrics(HttpCounters counters, Supplier<List<Usage>> budgets) {
+        this.budgets = budgets;
         this.counters = counters;
     }
 
@@ -29,6 +34,7 @@ final class TrafficMetrics {
     void write(MetricWriter out, long countHits, long countMisses) {
         taps(out);
         sheds(out);
+        budgets(out);
         refused(out);
         live(out);
         redis(out);
@@ -67,6 +73,25 @@ final class TrafficMetrics {
                 "likewise_shed_total", "Requests, messages and lines that were refused for a temporary reason.");
         for (ShedReason reason : ShedReason.values()) {
             sheds.is(counters.sheds().get(reason), "reason", reason.label());
+        }
+    }
+
+    private void budgets(MetricWriter out) {
+        MetricWriter.Gauge used =
+                out.gauge("likewise_budget_used", "How much of a resource all clients hold together.");
+        MetricWriter.Gauge limit =
+                out.gauge("likewise_budget_limit", "How much of a resource all clients may hold together.");
+        MetricWriter.Counter rejections = out.counter(
+                "likewise_budget_rejections_total",
+                "Rejections because a budget was exhausted (limit), or because an address held its share (share).");
+        for (Usage usage : budgets.get()) {
+            String resource = usage.resource().label();
+            if (usage.limit() > 0) {
+                used.is(usage.used(), "resource", resource);
+                limit.is(usage.limit(), "resource", resource);
+            }
+            rejections.is(usage.rejectedByLimit(), "resource", resource, "cause", Rejection.Cause.LIMIT.label());
+            rejections.is(usage.rejectedByShare(), "resource", resource, "cause", Rejection.Cause.SHARE.label());
         }
     }
 
@@ -123,8 +148,6 @@ final class TrafficMetrics {
                 .is(views.taken().sum());
         out.counter("likewise_views_dropped_total", "Views that found no room in memory, or could not be written.")
                 .is(views.dropped().sum());
-        out.gauge("likewise_views_waiting_bytes", "Memory of the views that are not written yet.")
-                .is(views.waitingBytes().get());
         out.counter(
                         "likewise_views_written_bytes_total",
                         "Bytes of the sketches of viewers that this node has written.")

@@ -1,6 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.Awaiting;
@@ -120,6 +121,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         subscriber = new Subscriber(server.publisher, services.counters(), this, replies);
         checks = executor()
                 .scheduleWithFixedDelay(this::checkDeadlines, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public Client chargedTo() {
+        return Client.TRUSTED;
     }
 
     @Override

@@ -72,7 +72,7 @@ final class Subscriber {
         Set<String> added = new HashSet<>(names);
         added.removeAll(names(pattern));
         if (!room(pattern).tryAcquire(added.size())) {
-            counters.sheds().count(ShedReason.WATCHERS);
+            counters.sheds().count(ShedReason.BUDGET);
             throw new RedisError("TRYAGAIN this node has too many subscriptions");
         }
     }

@@ -14,7 +14,6 @@ import dev.likewise.node.config.Settings.TlsSettings;
 import dev.likewise.node.config.Settings.VisitorSettings;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Writes {@code docs/configuration.md}. */
@@ -90,10 +89,9 @@ final class ConfigurationDocument {
                 .filter(name -> !NodeConfig.ITEMS.get(name).setting().fixed())
                 .sorted()
                 .collect(Collectors.joining("`, `", "\nIt also has these settings of a node: `", "`.\n")));
-        out.append(new TreeMap<>(GatewayConfig.DEFAULTS)
-                .entrySet().stream()
-                        .map(entry -> "`" + entry.getKey() + "=" + entry.getValue() + "`")
-                        .collect(Collectors.joining(", ", "\nThese defaults differ from a node's: ", ".\n")));
+        out.append(
+                "\nTwo defaults differ from a node's: `name` is `gateway`, and `read-threads` is one for each 32 MiB of"
+                        + " heap, from 4 to 64.\n");
     }
 
     private static String row(SettingItem item) {

@@ -21,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +64,9 @@ class ChecksTest {
                 .map(line -> line.split("[ =]"))
                 .map(words -> new Reading(
                         "likewise" + words[0],
-                        words.length == 2 ? Map.of() : Map.of(words[1], words[2]),
+                        IntStream.range(0, words.length / 2 - 1)
+                                .boxed()
+                                .collect(Collectors.toMap(i -> words[2 * i + 1], i -> words[2 * i + 2])),
                         Double.parseDouble(words[words.length - 1])))
                 .toList();
     }
@@ -80,6 +84,8 @@ class ChecksTest {
             _view_staleness_seconds region=eu ? | 10 | 11 | up to date with eu for 11 s
             _log_limit_bytes 10; _log_bytes 10; _replication_lag_seconds ? | 300 | 301 | near their size limit
             _shed_total reason=rate 999; _shed_total reason=taps ? | 60 | 180 | sheds 3 a second: taps
+            _budget_rejections_total resource=connections cause=limit ? | 0 | 1 | exhausted its budget for connections
+            _budget_rejections_total resource=body_bytes cause=share ? | 0 | 1 | exceeds its share of body_bytes
             _tokens_refused_total reason=expired 99; _tokens_refused_total reason=key ? | 4 | 5 | does not know
             _forwards_total outcome=answered 75; _forwards_total outcome=full ? | 19 | 25 | no answer to 25%
             :taps outcome=good 0; :taps outcome=bad ? | 19 | 20 | with 100% of its taps

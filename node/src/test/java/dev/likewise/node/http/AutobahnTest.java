@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.Dispatcher.Gate;
@@ -16,6 +18,7 @@ import dev.likewise.node.http.server.HttpServer.EventLoops;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.WebSocket;
@@ -96,6 +99,7 @@ class AutobahnTest {
                 Identification.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0)),
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -296,7 +296,7 @@ class BearerTokenTest {
             }
         }
         assertThat(shed).isPositive();
-        assertThat(running.counters.sheds().get(ShedReason.TOKENS)).isEqualTo(shed);
+        assertThat(running.counters.sheds().get(ShedReason.BUDGET)).isEqualTo(shed);
         assertThat(running.get(COUNT, bearer("u1", "")).statusCode()).isEqualTo(200);
     }
 

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
@@ -29,7 +30,8 @@ class BodyBudgetTest {
     private RunningNode running = with(Timeouts.DEFAULT);
 
     private static RunningNode with(Timeouts timeouts) {
-        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, BUDGET_BYTES, 64L << 20, 64L << 20, 0);
+        Limits limits =
+                new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, BUDGET_BYTES, 64L << 20, 64L << 20, 0);
         return new RunningNode(TestSettings.with(limits, timeouts, List.of()));
     }
 
@@ -48,7 +50,8 @@ class BodyBudgetTest {
 
     private void awaitHeld(int atLeast, int atMost) {
         await().atMost(20, TimeUnit.SECONDS)
-                .until(() -> running.http.bodyBytesHeld() >= atLeast && running.http.bodyBytesHeld() <= atMost);
+                .until(() ->
+                        running.used(Resource.BODY_BYTES) >= atLeast && running.used(Resource.BODY_BYTES) <= atMost);
     }
 
     private static void isShed(RawClient.Answer answer) {
@@ -82,7 +85,7 @@ class BodyBudgetTest {
                         .answer());
             }
         }
-        assertThat(running.counters.sheds().get(ShedReason.BODIES)).isEqualTo(2);
+        assertThat(running.counters.sheds().get(ShedReason.BUDGET)).isEqualTo(2);
         allIsFreeAgain();
     }
 
@@ -181,7 +184,7 @@ class BodyBudgetTest {
             awaitHeld(SMALL.length, BUDGET_BYTES);
             assertThat(client.answer(client.request("GET", "/v1/ping")).status())
                     .isEqualTo(204);
-            assertThat(running.http.bodyBytesHeld()).isPositive();
+            assertThat(running.used(Resource.BODY_BYTES)).isPositive();
             release.countDown();
             assertThat(client.answer(stream).status()).isEqualTo(200);
             awaitHeld(0, 0);

@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.auth.TestTokens;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
@@ -140,7 +141,7 @@ class ChangeStreamTest {
             later = next(follower::next, 1);
         }
         assertThat(later.each("post")).containsExactly("later");
-        await().until(() -> running.http.followers() == 0);
+        await().until(() -> running.used(Resource.CHANGE_STREAMS) == 0);
         running.like("missed", "u");
         try (EventWatcher follower =
                 follow(version, "?after=0", "Accept", "text/event-stream", "Last-Event-ID", later.cursor())) {
@@ -212,11 +213,11 @@ class ChangeStreamTest {
         likeSome(likes);
         try (Http2Client slow = Http2Client.to(running.http.httpAddress()).withWindow(300)) {
             int stream = slow.request("GET", "/v1/changes?limit=10", "accept", "text/event-stream");
-            await().until(() -> running.http.followers() == 1);
+            await().until(() -> running.used(Resource.CHANGE_STREAMS) == 1);
             try (EventWatcher other = follow(EventWatcher.Version.HTTP_1_1, "")) {
                 assertThat(next(other::next, likes).changes()).hasSize(likes);
             }
-            await().until(() -> running.http.followers() == 1);
+            await().until(() -> running.used(Resource.CHANGE_STREAMS) == 1);
             // Without back-pressure the slow stream would read all its 20 pages.
             await().during(Duration.ofMillis(300)).until(() -> running.node.events.asked.get() < 10);
 
@@ -318,7 +319,7 @@ class ChangeStreamTest {
             nextPage(follower::next);
             assertThat(running.http.drain()).isTrue();
             assertThat(follower.next()).isNull();
-            assertThat(running.http.followers()).isZero();
+            assertThat(running.used(Resource.CHANGE_STREAMS)).isZero();
         }
     }
 
@@ -335,7 +336,7 @@ class ChangeStreamTest {
             }
             small.node.events.resumeReads();
 
-            await().during(Duration.ofMillis(500)).until(() -> small.http.followers() == limit);
+            await().during(Duration.ofMillis(500)).until(() -> small.used(Resource.CHANGE_STREAMS) == limit);
         } finally {
             clients.forEach(RawClient::close);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.testkit.Slow;
 import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
@@ -151,7 +152,7 @@ class EventStreamTest {
         try (Http2Client slow = Http2Client.to(running.http.httpAddress()).withWindow(room);
                 EventWatcher other = watch(EventWatcher.Version.HTTP_1_1, "/v1/posts/b/likes/stream")) {
             int stream = slow.request("GET", "/v1/likes/stream?posts=a,b");
-            await().until(() -> running.http.watchedPosts() == 3);
+            await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 3);
             for (int count = 1; count <= 20; count++) {
                 setCount("a", count);
                 setCount("b", count);
@@ -177,13 +178,13 @@ class EventStreamTest {
             first.nextCount();
             try (EventWatcher second = watch(version, "/v1/likes/stream?posts=a")) {
                 second.nextCount();
-                await().until(() -> running.http.watchedPosts() == 3);
+                await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 3);
             }
-            await().until(() -> running.http.watchedPosts() == 2);
+            await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 2);
             setCount("a", 5);
             assertThat(first.nextCount()).isIn(0L, 5L);
         }
-        await().until(() -> running.http.watchedPosts() == 0);
+        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 0);
     }
 
     @ParameterizedTest
@@ -194,7 +195,7 @@ class EventStreamTest {
             watcher.nextCount();
             assertThat(running.http.drain()).isTrue();
             assertThat(watcher.next()).isNull();
-            assertThat(running.http.watchedPosts()).isZero();
+            assertThat(running.used(Resource.SUBSCRIPTIONS)).isZero();
         }
     }
 
@@ -212,7 +213,7 @@ class EventStreamTest {
             third.nextCount();
             fourth.nextCount();
             fifth.nextCount();
-            await().until(() -> running.http.watchedPosts() == 1_000);
+            await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 1_000);
             HttpResponse<String> turnedAway = running.get(ONE);
             assertThat(turnedAway.statusCode()).isEqualTo(503);
             assertThat(turnedAway.headers().firstValue("Retry-After")).isPresent();
@@ -229,7 +230,7 @@ class EventStreamTest {
             // The connection goes on.
             assertThat(client.request("GET", "/v1/ping").answer().status()).isEqualTo(204);
         }
-        assertThat(running.http.watchedPosts()).isZero();
+        assertThat(running.used(Resource.SUBSCRIPTIONS)).isZero();
         try (RawClient client = running.raw()) {
             client.send("GET " + ONE + " HTTP/1.0\r\n\r\n");
             RawClient.Answer head = client.headAnswer();

@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.testkit.Slow;
@@ -48,7 +49,7 @@ class Http2FuzzTest {
                     }
                 }
             }
-            assertThat(running.http.bodyBytesHeld()).isZero();
+            assertThat(running.used(Resource.BODY_BYTES)).isZero();
         }
     }
 

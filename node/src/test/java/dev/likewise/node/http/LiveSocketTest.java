@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.likewise.crdt.PnCounter;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.testkit.Slow;
 import java.util.List;
@@ -146,12 +147,12 @@ class LiveSocketTest {
             client.next("count");
             client.next("count");
             client.send("{\"type\":\"unsubscribe\",\"posts\":[\"a\",\"never\"]}");
-            await().until(() -> running.http.watchedPosts() == 1);
+            await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 1);
             setCount("a", 5);
             setCount("b", 6);
             assertThat(client.next("count").get("post").asText()).isEqualTo("b");
         }
-        await().until(() -> running.http.watchedPosts() == 0);
+        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 0);
     }
 
     @Test
@@ -252,7 +253,7 @@ class LiveSocketTest {
             JsonNode error = client.next("error");
             assertThat(error.get("field").asText()).isEqualTo("posts");
             assertThat(error.get("detail").asText()).contains(2 * POSTS_MAX + " together");
-            assertThat(running.http.watchedPosts()).isEqualTo(3);
+            assertThat(running.used(Resource.SUBSCRIPTIONS)).isEqualTo(3);
             client.subscribe("a", "b", "c", "d");
             assertThat(client.next("count").get("post").asText()).isEqualTo("a");
         }
@@ -276,7 +277,7 @@ class LiveSocketTest {
                 RawSocket slow = RawSocket.to(wide, "?user=slow");
                 SocketClient other = SocketClient.of(wide, "u9")) {
             slow.subscribe(posts);
-            await().until(() -> wide.http.watchedPosts() == posts);
+            await().until(() -> wide.used(Resource.SUBSCRIPTIONS) == posts);
             other.subscribe("post-0");
             other.until("count");
             // More than the connection holds, over and over.

@@ -6,6 +6,7 @@ import dev.likewise.node.api.NodeView.Freshness;
 import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.gateway.Gateway;
 import dev.likewise.node.http.server.HttpCounters;
@@ -122,6 +123,11 @@ final class RunningNode implements AutoCloseable {
         ThroughGateway.awaitReady(started);
         awaitHeard(started);
         return started;
+    }
+
+    /** How much of a resource all clients hold. */
+    long used(Resource resource) {
+        return http.budgets().of(resource).used();
     }
 
     /** Changes how fresh the node is. A gateway hears of that with the next status. */

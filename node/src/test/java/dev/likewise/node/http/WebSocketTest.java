@@ -3,6 +3,7 @@ package dev.likewise.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.testkit.Slow;
@@ -256,6 +257,6 @@ class WebSocketTest {
         }
         open.forEach(SocketClient::abort);
         // What is left of buffers is looked for when the node is closed.
-        await().until(() -> running.http.watchedPosts() == 0);
+        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 0);
     }
 }

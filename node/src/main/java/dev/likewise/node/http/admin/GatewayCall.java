@@ -5,6 +5,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.Services;
@@ -190,6 +191,11 @@ final class GatewayCall implements Forwarding.Relay {
     }
 
     @Override
+    public Client chargedTo() {
+        return Forwarding.clientOf(call.getRequest());
+    }
+
+    @Override
     public Executor executor() {
         return link.loop();
     }
@@ -212,7 +218,7 @@ final class GatewayCall implements Forwarding.Relay {
                         ? Subject.post(call.getTap().getTap().getPost())
                         : CellFrames.key(call.getWrite().getKey()).subject());
         if (!sendWithParts(reply, reads.get(), written, false)
-                && !services.pool().offer(() -> sendWithParts(reply, reads.get(), written, true))) {
+                && !services.pool().offer(chargedTo(), () -> sendWithParts(reply, reads.get(), written, true))) {
             send(reply);
         }
     }
@@ -236,7 +242,9 @@ final class GatewayCall implements Forwarding.Relay {
     }
 
     private void send(CallReply.Builder reply) {
-        link.send(reply.setId(call.getId()).build());
+        CallReply complete = reply.setId(call.getId()).build();
+        link.reserve(complete.getSerializedSize())
+                .ifPresentOrElse(rejection -> refuse(ProblemException.of(rejection)), () -> link.send(complete));
     }
 
     private Fence fence() {

@@ -14,6 +14,10 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
+import dev.likewise.node.budget.Budget.Lease;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.Services;
@@ -67,6 +71,9 @@ public final class Gateways implements CountWatch {
 
     /** If more changed subjects wait for one gateway, its link is closed. It then reads all counts anew. */
     private static final int UNSENT_MAX = 2_000_000;
+
+    /** Only replies to reads can be larger, so rejecting such a reply never hides a write. */
+    private static final int SMALL_REPLY_BYTES = 64 << 10;
 
     private final HttpBackend backend;
     private final Services services;
@@ -154,6 +161,8 @@ public final class Gateways implements CountWatch {
         private final Queue<CallReply> replies = new ConcurrentLinkedQueue<>();
         private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean flushPlanned = new AtomicBoolean();
+        private final Lease unsent =
+                services.budgets().of(Resource.RESPONSE_BYTES).lease(Client.TRUSTED);
         private final Map<Watched, Set<String>> followed = Map.of(
                 Watched.POST, ConcurrentHashMap.newKeySet(),
                 Watched.USER, ConcurrentHashMap.newKeySet(),
@@ -173,6 +182,7 @@ public final class Gateways implements CountWatch {
         private CellMap toldMap;
         private MemberTable toldMembers;
         private boolean statusDue = true;
+        private boolean ended;
 
         @Override
         public boolean isBinary() {
@@ -214,6 +224,11 @@ public final class Gateways implements CountWatch {
 
         Executor loop() {
             return socket.loop();
+        }
+
+        /** Charges a large reply to the budget for responses, until the gateway has caught up. Any thread. */
+        Optional<Rejection> reserve(int bytes) {
+            return bytes <= SMALL_REPLY_BYTES ? Optional.empty() : unsent.growIfNotExhausted(bytes);
         }
 
         /** Any thread. */
@@ -306,7 +321,7 @@ public final class Gateways implements CountWatch {
             if (!(due.isEmpty() && dueLikes.isEmpty())
                     && socket.isWritable()
                     && pushing.compareAndSet(false, true)
-                    && !services.pool().offer(this::push)) {
+                    && !services.pool().offer(Client.TRUSTED, this::push)) {
                 pushing.set(false);
             }
         }
@@ -388,6 +403,9 @@ public final class Gateways implements CountWatch {
                 }
             } while (!replies.isEmpty() || !pushes.isEmpty());
             socket.flush();
+            if (ended || socket.isWritable()) {
+                unsent.release();
+            }
         }
 
         private CellStatus.Builder status() {
@@ -423,6 +441,7 @@ public final class Gateways implements CountWatch {
 
         @Override
         public void writable() {
+            planFlush();
             planPush();
         }
 
@@ -432,6 +451,8 @@ public final class Gateways implements CountWatch {
 
         @Override
         public void ended() {
+            ended = true;
+            unsent.release();
             followers.remove(this);
             timers.forEach(timer -> timer.cancel(false));
             followNothing();

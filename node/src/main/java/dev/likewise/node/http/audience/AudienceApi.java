@@ -2,6 +2,8 @@ package dev.likewise.node.http.audience;
 
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.HotPosts;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.audience.WaitingViews.View;
@@ -13,7 +15,6 @@ import dev.likewise.node.http.server.HttpCounters.ViewCounters;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
@@ -24,8 +25,8 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
@@ -51,7 +52,12 @@ public final class AudienceApi implements AutoCloseable {
         this.settings = settings;
         this.viewsOfUsers = rates.forViews(settings.userPerMinute());
         this.stored = new StoredSketches(backend.taps(), backend.reads(), backend.view(), counters);
-        this.waiting = new WaitingViews(stored, settings, counters, backend.clock());
+        this.waiting = new WaitingViews(
+                stored,
+                settings.intervalMillis(),
+                services.budgets().of(Resource.VIEW_BYTES),
+                counters,
+                backend.clock());
     }
 
     /** The routes of the public port. */
@@ -103,6 +109,11 @@ public final class AudienceApi implements AutoCloseable {
      */
     private final class ViewsRoute implements Route {
         @Override
+        public Optional<String> bulkScope() {
+            return Optional.of(VIEWS_SCOPE);
+        }
+
+        @Override
         public void admit(Request request) {
             if (!request.isForwarded() && services.credentials().areMissing(request)) {
                 throw services.credentials().missing();
@@ -127,12 +138,7 @@ public final class AudienceApi implements AutoCloseable {
             if (!backEnd && !views.isEmpty()) {
                 viewsOfUsers.accept(services.credentials().requireUser(request), views.size());
             }
-            if (!waiting.add(views)) {
-                throw new ProblemException(
-                                ProblemType.OVERLOADED,
-                                "this node has no room for more views now; send all lines again, none counts twice")
-                        .retryAfter((int) Math.max(1, TimeUnit.MILLISECONDS.toSeconds(settings.intervalMillis())));
-            }
+            waiting.add(backEnd ? Client.TRUSTED : request.chargedTo(), views);
             JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"accepted\":");
             return Response.of(
                     HttpResponseStatus.ACCEPTED,

@@ -2,17 +2,24 @@ package dev.likewise.node.http.audience;
 
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.node.api.DatedTaps.NotWrittenException;
-import dev.likewise.node.config.AudienceSettings;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Budget.Lease;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters.ViewCounters;
+import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +43,8 @@ final class WaitingViews implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
 
     private final StoredSketches stored;
-    private final AudienceSettings settings;
+    private final long intervalMillis;
+    private final Budget budget;
     private final ViewCounters counters;
     private final Clock clock;
     private final ScheduledThreadPoolExecutor thread =
@@ -44,55 +52,55 @@ final class WaitingViews implements AutoCloseable {
 
     // Guarded by this. The oldest post comes first.
     private final Map<String, Fresh> waiting = new LinkedHashMap<>();
-    private long bytes;
+    private final Map<Client, Lease> leases = new HashMap<>();
     private boolean finishing;
 
     // Used by the thread only.
     private List<Fresh> underWay = List.of();
+    private final List<Lease> leasesUnderWay = new ArrayList<>();
     private List<String> written = new ArrayList<>();
 
     /** One person has seen one post. */
     record View(String post, String viewer) {}
 
-    WaitingViews(StoredSketches stored, AudienceSettings settings, ViewCounters counters, Clock clock) {
+    WaitingViews(StoredSketches stored, long intervalMillis, Budget budget, ViewCounters counters, Clock clock) {
         this.stored = stored;
-        this.settings = settings;
+        this.intervalMillis = intervalMillis;
+        this.budget = budget;
         this.counters = counters;
         this.clock = clock;
     }
 
     void start() {
-        long interval = settings.intervalMillis();
-        thread.scheduleWithFixedDelay(this::round, interval, interval, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::round, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
     }
 
     /**
-     * Takes views in their order, until the memory is full or the node stops.
+     * Takes views in their order. The client is charged for their memory until the next successful round.
      *
-     * @return whether it has taken all
+     * @throws ProblemException 429 or 503 if only some were taken. Sending all of them again counts none twice
      */
-    synchronized boolean add(List<View> views) {
+    synchronized void add(Client client, List<View> views) {
         if (finishing) {
-            return false;
+            throw new ProblemException(ProblemType.OVERLOADED, "this node is stopping; send the views to another")
+                    .retryAfter(1);
         }
         HybridTimestamp now = HybridTimestamp.ofMicros(TimeUnit.MILLISECONDS.toMicros(clock.millis()));
-        int taken = 0;
-        while (taken < views.size() && bytes < settings.memoryBytes()) {
-            View view = views.get(taken++);
-            Fresh fresh = waiting.get(view.post());
-            if (fresh == null) {
-                fresh = new Fresh(view.post(), new ViewerSketch(), now);
-                waiting.put(view.post(), fresh);
-            } else {
-                bytes -= bytesOf(fresh);
+        for (int taken = 0; taken < views.size(); taken++) {
+            Optional<Rejection> rejection = budget.check(client, 1);
+            if (rejection.isPresent()) {
+                // A client that exceeds its own share is no sign that the node is short of memory.
+                counters.dropped().add(rejection.get().cause() == Rejection.Cause.LIMIT ? views.size() - taken : 0);
+                throw ProblemException.of(
+                        rejection.get(), (int) Math.max(1, TimeUnit.MILLISECONDS.toSeconds(intervalMillis)));
             }
+            View view = views.get(taken);
+            long before = waiting.containsKey(view.post()) ? bytesOf(waiting.get(view.post())) : 0;
+            Fresh fresh = waiting.computeIfAbsent(view.post(), post -> new Fresh(post, new ViewerSketch(), now));
             fresh.sketch().add(view.post(), view.viewer());
-            bytes += bytesOf(fresh);
+            leases.computeIfAbsent(client, budget::lease).force(Math.max(0, bytesOf(fresh) - before));
+            counters.taken().increment();
         }
-        counters.taken().add(taken);
-        counters.dropped().add(views.size() - taken);
-        counters.waitingBytes().set(bytes);
-        return taken == views.size();
     }
 
     private static long bytesOf(Fresh fresh) {
@@ -105,12 +113,14 @@ final class WaitingViews implements AutoCloseable {
             List<String> before = written;
             written = new ArrayList<>();
             written.addAll(stored.add(underWay));
-            done();
-            for (int left = size(); left > 0; left -= GROUP) {
+            underWay = List.of();
+            for (int left = beginRound(); left > 0; left -= GROUP) {
                 underWay = take(Math.min(left, GROUP));
                 written.addAll(stored.add(underWay));
-                done();
+                underWay = List.of();
             }
+            leasesUnderWay.forEach(Lease::release);
+            leasesUnderWay.clear();
             before.removeAll(new HashSet<>(written));
             for (int from = 0; from < before.size(); from += GROUP) {
                 stored.tidy(before.subList(from, Math.min(before.size(), from + GROUP)));
@@ -123,25 +133,22 @@ final class WaitingViews implements AutoCloseable {
             // An exception would end the schedule, and the same views would fail again.
             SafeLog.error(LOG, "Some views cannot be written, and are dropped", bug);
             underWay.forEach(fresh -> counters.dropped().add(fresh.sketch().estimate()));
-            done();
+            underWay = List.of();
         }
     }
 
-    private synchronized int size() {
+    /** Returns the number of waiting posts, and takes over the leases that pay for them. */
+    private synchronized int beginRound() {
+        leasesUnderWay.addAll(leases.values());
+        leases.clear();
         return waiting.size();
     }
 
-    /** The oldest posts. They count against the memory until {@link #done}. */
+    /** Removes and returns the oldest posts. */
     private synchronized List<Fresh> take(int posts) {
         List<Fresh> oldest = waiting.values().stream().limit(posts).toList();
         oldest.forEach(fresh -> waiting.remove(fresh.post()));
         return oldest;
-    }
-
-    private synchronized void done() {
-        underWay.forEach(fresh -> bytes -= bytesOf(fresh));
-        underWay = List.of();
-        counters.waitingBytes().set(bytes);
     }
 
     /** Takes no more views, and writes those that wait. Blocks up to the limit. */
@@ -157,7 +164,7 @@ final class WaitingViews implements AutoCloseable {
         }
         thread.shutdown();
         thread.awaitTermination(millis, TimeUnit.MILLISECONDS);
-        if (counters.waitingBytes().get() > 0) {
+        if (budget.used() > 0) {
             LOG.warn("Stopping with views that are not written; they are lost");
         }
     }

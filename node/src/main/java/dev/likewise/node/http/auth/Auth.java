@@ -1,11 +1,12 @@
 package dev.likewise.node.http.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import dev.likewise.node.budget.Budget;
 import dev.likewise.node.config.Settings.JwtSettings;
 import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
 import dev.likewise.node.http.auth.AuthSettings.Visitors;
-import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Dispatcher.Gate;
+import dev.likewise.node.http.server.FairExecutor;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
@@ -23,15 +24,13 @@ public final class Auth implements AutoCloseable {
     /** Without {@code auth jwt} all checks are cheap, and one thread is enough. */
     private static final int VISITOR_THREADS = 1;
 
-    private static final int VISITOR_QUEUE_MAX = 1_024;
-
     private final Credentials credentials;
     private final Optional<Gate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
-    private final Optional<BoundedThreads> pool;
+    private final Optional<FairExecutor> pool;
     private final WatchedFiles.Poller watch;
 
-    private Auth(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
+    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks) throws IOException {
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
         if (settings.visitors().filter(Visitors::makesKey).isPresent()) {
             VisitorTokens.makeKeyFile(settings.visitors().get().keyFile());
@@ -49,10 +48,8 @@ public final class Auth implements AutoCloseable {
             adminGate = Optional.empty();
         }
         // Threads start last, so that no exception leaves one running.
-        pool = cache.map(used -> new BoundedThreads(
-                "likewise-auth",
-                settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
-                settings.jwt().map(JwtSettings::queueMax).orElse(VISITOR_QUEUE_MAX)));
+        pool = cache.map(used -> new FairExecutor(
+                "likewise-auth", settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS), queuedChecks));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
@@ -65,8 +62,9 @@ public final class Auth implements AutoCloseable {
      * @param clock the time of day, for the validity of tokens
      * @throws IOException if a file cannot be used; nothing is left running then
      */
-    public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
-        return new Auth(settings, clock, counters);
+    public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks)
+            throws IOException {
+        return new Auth(settings, clock, counters, queuedChecks);
     }
 
     /**
@@ -113,6 +111,6 @@ public final class Auth implements AutoCloseable {
     @Override
     public void close() {
         watch.close();
-        pool.ifPresent(BoundedThreads::close);
+        pool.ifPresent(FairExecutor::close);
     }
 }

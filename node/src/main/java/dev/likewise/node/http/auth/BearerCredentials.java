@@ -1,17 +1,16 @@
 package dev.likewise.node.http.auth;
 
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.http.auth.TokenCache.TokenDigest;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Awaiting;
-import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.http.server.FairExecutor;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
@@ -43,7 +42,6 @@ public final class BearerCredentials implements Credentials {
     private static final String SUBPROTOCOL = "likewise.bearer.";
 
     private static final String CHALLENGE = "WWW-Authenticate";
-    private static final int RETRY_SECONDS = 1;
     /** The node sees a changed key file within a second, but a new key may take minutes to reach the file. */
     private static final int KEY_RETRY_SECONDS = 5;
 
@@ -52,7 +50,7 @@ public final class BearerCredentials implements Credentials {
 
     private final HttpCounters counters;
     private final WatchedFiles<TokenCache> cache;
-    private final BoundedThreads pool;
+    private final FairExecutor pool;
     /** The requests that wait for a token's check. Only its own event loop touches each list. */
     private final Map<PendingCheck, List<Waiting>> unchecked = new ConcurrentHashMap<>();
 
@@ -63,20 +61,20 @@ public final class BearerCredentials implements Credentials {
     /** The result of a check. Exactly one component is {@code null}. */
     private record Verdict(Caller caller, RejectedToken rejected) {}
 
-    BearerCredentials(WatchedFiles<TokenCache> cache, BoundedThreads pool, HttpCounters counters) {
+    BearerCredentials(WatchedFiles<TokenCache> cache, FairExecutor pool, HttpCounters counters) {
         this.counters = counters;
         this.cache = cache;
         this.pool = pool;
     }
 
     @Override
-    public void identify(Request request, Responder responder, Runnable next) {
+    public void identify(Request request, Awaiting asker, Runnable next) {
         String token = token(request);
         if (token == null) {
             next.run();
             return;
         }
-        identify(token, responder, caller -> {
+        identify(token, asker, caller -> {
             request.setCaller(caller);
             next.run();
         });
@@ -105,13 +103,13 @@ public final class BearerCredentials implements Credentials {
         waiting.add(first);
         unchecked.put(pending, waiting);
         TokenCache now = cache.current();
-        boolean taken = pool.offer(() -> {
+        Optional<Rejection> rejection = pool.offer(first.asker().chargedTo(), () -> {
             Verdict verdict = check(now, pending.digest(), token);
             pending.loop().execute(() -> settle(pending, verdict));
         });
-        if (!taken) {
+        if (rejection.isPresent()) {
             unchecked.remove(pending);
-            throw overloaded();
+            throw ProblemException.of(rejection.get());
         }
     }
 
@@ -249,11 +247,5 @@ public final class BearerCredentials implements Credentials {
     private static ProblemException rejected(RejectedToken token) {
         ProblemException problem = invalid(token.getMessage());
         return token.isWorthAnotherTry() ? problem.retryAfter(KEY_RETRY_SECONDS) : problem;
-    }
-
-    private static ProblemException overloaded() {
-        return new ProblemException(ProblemType.OVERLOADED, "too many tokens are waiting to be checked")
-                .retryAfter(RETRY_SECONDS)
-                .shed(ShedReason.TOKENS);
     }
 }

@@ -6,7 +6,6 @@ import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,10 +33,10 @@ public final class ClaimedCredentials implements Credentials {
     }
 
     @Override
-    public void identify(Request request, Responder responder, Runnable next) {
+    public void identify(Request request, Awaiting asker, Runnable next) {
         String user = user(request);
         if (user == null && ofVisitors.isPresent() && hasVisitorToken(request)) {
-            ofVisitors.get().identify(request, responder, next);
+            ofVisitors.get().identify(request, asker, next);
             return;
         }
         request.setCaller(user == null ? ANONYMOUS : new Caller(user, Set.of(), true));

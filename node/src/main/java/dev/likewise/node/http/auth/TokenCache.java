@@ -3,6 +3,7 @@ package dev.likewise.node.http.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
+import dev.likewise.node.config.MemoryShares;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.auth.TokenVerifier.VerifiedToken;
 import dev.likewise.node.http.server.Caller;
@@ -21,7 +22,8 @@ import java.util.Optional;
  * costs no signature check. They have their own cache, so a flood of them evicts no good token.
  */
 final class TokenCache {
-    private static final long GOOD_BYTES_MAX = 32L << 20;
+    private static final long GOOD_BYTES_MAX =
+            Math.min(32L << 20, MemoryShares.here().heap() / 32);
     private static final Duration GOOD_UNUSED_MAX = Duration.ofMinutes(10);
     private static final int BAD_MAX = 10_000;
     private static final Duration BAD_AGE_MAX = Duration.ofSeconds(10);

@@ -1,5 +1,8 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.node.budget.Budget.Lease;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
@@ -8,6 +11,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,6 +44,7 @@ final class ChangeStream implements StreamedBody {
     private final Request request;
     private final Function<String, ChangesPage> pages;
     private final LongSupplier progress;
+    private final Lease lease;
 
     private StreamedBody.Output out;
 
@@ -73,17 +78,20 @@ final class ChangeStream implements StreamedBody {
         this.pages = pages;
         this.progress = progress;
         this.page = first;
+        this.lease = services.budgets().of(Resource.CHANGE_STREAMS).lease(request.chargedTo());
     }
 
     @Override
     public void begins(StreamedBody.Output stream) {
         out = stream;
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
-        entered = streams.enter(this);
-        if (!entered) {
-            end(ChangeStreams.tooMany());
+        Optional<Rejection> rejection = lease.grow(1);
+        if (rejection.isPresent()) {
+            end(ProblemException.of(rejection.get()));
             return;
         }
+        entered = true;
+        streams.enter(this);
         // Also an empty first page gets its checkpoint. Otherwise a reconnect to after=end would skip changes.
         send();
         poll();
@@ -204,6 +212,7 @@ final class ChangeStream implements StreamedBody {
     @Override
     public void ended() {
         ended = true;
+        lease.release();
         if (entered) {
             streams.leave(this);
         }

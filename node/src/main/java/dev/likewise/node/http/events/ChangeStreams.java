@@ -1,9 +1,6 @@
 package dev.likewise.node.http.events;
 
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.LoopMembers;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -11,7 +8,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The open streams of {@code /v1/changes}. Ten times a second each stream checks on its event loop whether there may be
@@ -20,11 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ChangeStreams implements AutoCloseable {
     private static final long POLL_MILLIS = 100;
     private static final long BEAT_MILLIS = 15_000;
-    private static final int RETRY_SECONDS = 5;
     private static final int READ_THREADS = 2;
-
-    private final int followersMax;
-    private final AtomicInteger following = new AtomicInteger();
 
     private final Map<ScheduledExecutorService, Followers> loops = new ConcurrentHashMap<>();
 
@@ -37,11 +29,6 @@ public final class ChangeStreams implements AutoCloseable {
      */
     private final ExecutorService readers =
             Executors.newFixedThreadPool(READ_THREADS, task -> new Thread(task, "likewise-changes-read"));
-
-    /** Call {@link #start} next. */
-    public ChangeStreams(int followersMax) {
-        this.followersMax = followersMax;
-    }
 
     /** Starts the polls and heartbeats. */
     public void start() {
@@ -64,19 +51,6 @@ public final class ChangeStreams implements AutoCloseable {
         }
     }
 
-    /** @throws ProblemException 503 if there is no room for another follower */
-    void requireRoom() {
-        if (following.get() >= followersMax) {
-            throw tooMany();
-        }
-    }
-
-    static ProblemException tooMany() {
-        return new ProblemException(ProblemType.OVERLOADED, "too many clients follow the changes")
-                .retryAfter(RETRY_SECONDS)
-                .shed(ShedReason.FOLLOWERS);
-    }
-
     /** Runs a blocking read, unless the node is stopping. */
     void read(Runnable task) {
         try {
@@ -86,28 +60,14 @@ public final class ChangeStreams implements AutoCloseable {
         }
     }
 
-    /**
-     * Adds a follower. Call on its event loop.
-     *
-     * @return false if others have taken the room since {@link #requireRoom}
-     */
-    boolean enter(ChangeStream follower) {
-        if (following.getAndUpdate(count -> Math.min(count + 1, followersMax)) == followersMax) {
-            return false;
-        }
+    /** Adds a follower. Call on its event loop. */
+    void enter(ChangeStream follower) {
         loops.computeIfAbsent(follower.loop(), Followers::new).here.enter(follower);
-        return true;
     }
 
     /** Removes a follower. Call on its event loop. */
     void leave(ChangeStream follower) {
-        following.decrementAndGet();
         loops.get(follower.loop()).here.leave(follower);
-    }
-
-    /** The number of followers. */
-    public int following() {
-        return following.get();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.likewise.node.http.events;
 
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
@@ -71,12 +73,14 @@ public final class ChangesRoute implements Route {
         FeedQuery query = FeedQuery.of(request);
         String lastEventId = request.onlyHeader(LAST_EVENT_ID, LAST_EVENT_ID);
         services.credentials().requireScope(request, query.of().scope());
+        request.chargeTo(Client.TRUSTED);
         if (!request.prefers(Media.EVENTS, Media.NDJSON)) {
             services.respondFromDisk(
                     responder, () -> source.read(request, query).response());
             return;
         }
-        streams.requireRoom();
+        ProblemException.throwIfPresent(
+                services.budgets().of(Resource.CHANGE_STREAMS).check(request.chargedTo(), 1));
         int limit = Math.min(query.limit(), STREAM_LIMIT_MAX);
         Function<String, ChangesPage> pages = after ->
                 source.read(request, new FeedQuery(query.of(), limit, Optional.of(after), Optional.empty(), false));

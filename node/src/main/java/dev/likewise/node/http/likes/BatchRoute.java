@@ -56,6 +56,11 @@ final class BatchRoute implements Route {
     }
 
     @Override
+    public Optional<String> bulkScope() {
+        return Optional.of(SCOPE);
+    }
+
+    @Override
     public void admit(Request request) {
         if (services.credentials().areMissing(request)) {
             throw services.credentials().missing();

@@ -8,6 +8,7 @@ import dev.likewise.node.api.Session;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpServer;
@@ -49,6 +50,9 @@ public final class Forwarding {
     /** A read with a larger body stays here. Else one client could fill the link with a body that inflates. */
     private static final int BODY_BYTES_MAX = 64 << 10;
 
+    /** The entry node serves a read with a larger response itself, so that one client cannot congest the link. */
+    private static final int RESPONSE_BYTES_MAX = 256 << 10;
+
     private final TapService taps;
     private final RateLimits rates;
     private final HttpServer server;
@@ -79,6 +83,11 @@ public final class Forwarding {
                 siblings.forward(new ReadErrand(read, request, responder));
             }
         };
+    }
+
+    /** The client to which the receiver of a forwarded request charges its work. */
+    public static Client clientOf(Forward request) {
+        return Request.clientOf(request.getRead()).map(Client::of).orElse(Client.TRUSTED);
     }
 
     /** Leaves the links' thread, which all users share. */
@@ -157,6 +166,11 @@ public final class Forwarding {
 
     /** The reply to a tap that has come back to its entry node. */
     private record LastTry(TapService.Reply reply, Fence fence) implements TapService.Reply {
+        @Override
+        public Client chargedTo() {
+            return reply.chargedTo();
+        }
+
         @Override
         public Executor executor() {
             return reply.executor();
@@ -350,6 +364,11 @@ public final class Forwarding {
 
     private record RelayReply(Forward call, Relay gateway) implements TapService.Reply, Responder {
         @Override
+        public Client chargedTo() {
+            return gateway.chargedTo();
+        }
+
+        @Override
         public Executor executor() {
             return gateway.executor();
         }
@@ -380,6 +399,11 @@ public final class Forwarding {
     /** Sends the home's answer back to the entry node. */
     private record VisitReply(Region.Visit visit, Executor executor) implements TapService.Reply, Responder {
         @Override
+        public Client chargedTo() {
+            return clientOf(visit.request());
+        }
+
+        @Override
         public String keyName() {
             return visit.request().getTap().getKeyName();
         }
@@ -391,7 +415,11 @@ public final class Forwarding {
 
         @Override
         public void respond(Response response) {
-            visit.reply().accept(ForwardAnswer.newBuilder().setRead(response.toForward()));
+            if (response.bodyBytes() > RESPONSE_BYTES_MAX) {
+                decline();
+            } else {
+                visit.reply().accept(ForwardAnswer.newBuilder().setRead(response.toForward()));
+            }
         }
 
         @Override

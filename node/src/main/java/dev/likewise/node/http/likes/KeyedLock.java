@@ -1,5 +1,6 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import java.util.ArrayDeque;
@@ -52,6 +53,11 @@ public final class KeyedLock<K> {
     }
 
     private record Releasing(Responder responder, Runnable release, AtomicBoolean released) implements Responder {
+        @Override
+        public Client chargedTo() {
+            return responder.chargedTo();
+        }
+
         @Override
         public Executor executor() {
             return responder.executor();

@@ -14,6 +14,7 @@ import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -146,6 +147,11 @@ public final class LikesApi {
         @Override
         public void handle(Request request, Responder responder) {
             route.handle(request, responder);
+        }
+
+        @Override
+        public Optional<String> bulkScope() {
+            return route.bulkScope();
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.likewise.node.http.likes;
 
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Siblings;
+import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
@@ -29,6 +30,7 @@ public record Services(
         Credentials credentials,
         LikersVisibility likersVisibility,
         ReadPool pool,
+        Budgets budgets,
         HttpCounters counters,
         Clock clock,
         RegisterWriter writer,
@@ -44,6 +46,7 @@ public record Services(
             Credentials credentials,
             LikersVisibility likersVisibility,
             ReadPool pool,
+            Budgets budgets,
             CommentSettings comments)
             throws IOException {
         HttpCounters counters = backend.observed().counters();
@@ -59,6 +62,7 @@ public record Services(
                 credentials,
                 likersVisibility,
                 pool,
+                budgets,
                 counters,
                 backend.clock(),
                 new RegisterWriter(taps),

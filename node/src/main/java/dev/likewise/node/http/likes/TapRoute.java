@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.server.HeaderNames;
 import dev.likewise.node.http.server.HttpCounters.TapCounters;
@@ -110,6 +111,11 @@ public final class TapRoute implements Route {
             Reactions reactions,
             boolean hidesCounts)
             implements TapService.Reply {
+        @Override
+        public Client chargedTo() {
+            return responder.chargedTo();
+        }
+
         @Override
         public Executor executor() {
             return responder.executor();

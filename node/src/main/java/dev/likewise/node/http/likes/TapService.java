@@ -16,6 +16,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
 import dev.likewise.node.api.Taps;
 import dev.likewise.node.api.Taps.PendingTap;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
@@ -240,6 +241,11 @@ public final class TapService {
             return;
         }
         Awaiting atLeastWithoutCount = new Awaiting() {
+            @Override
+            public Client chargedTo() {
+                return reply.chargedTo();
+            }
+
             @Override
             public Executor executor() {
                 return reply.executor();
@@ -554,6 +560,11 @@ public final class TapService {
 
     /** Releases the key before it replies, so that the client's next tap finds it free. */
     private record Releasing(Reply reply, Runnable release) implements Reply {
+        @Override
+        public Client chargedTo() {
+            return reply.chargedTo();
+        }
+
         @Override
         public Executor executor() {
             return reply.executor();

@@ -4,7 +4,6 @@ import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.http.server.HeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,7 +56,7 @@ final class ClientAddress {
         return known;
     }
 
-    private boolean isTrusted(InetAddress address) {
+    boolean isTrusted(InetAddress address) {
         for (AddressBlock block : trusted) {
             if (block.contains(address)) {
                 return true;
@@ -73,23 +72,5 @@ final class ClientAddress {
         }
         String text = form.group(1) != null ? form.group(1) : form.group(2) != null ? form.group(2) : form.group(3);
         return AddressBlock.address(text);
-    }
-
-    /**
-     * One client: an IPv4 address, or an IPv6 /64. A subscriber owns a whole /64, and must not get a bucket for each
-     * address in it.
-     */
-    record Network(boolean six, long bits) {
-        static Network of(InetAddress address) {
-            byte[] bytes = address.getAddress();
-            boolean six = bytes.length > Integer.BYTES;
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            return new Network(six, six ? buffer.getLong() : buffer.getInt());
-        }
-
-        /** The /24 or /48 around this client. One tenant of a provider often has all of it. */
-        Network wider() {
-            return new Network(six, bits & (six ? -1L << 16 : -1L << 8));
-        }
     }
 }

@@ -2,8 +2,8 @@ package dev.likewise.node.http.limit;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.config.CommentSettings;
-import dev.likewise.node.http.limit.ClientAddress.Network;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.HeaderNames;
@@ -29,7 +29,7 @@ public final class RateLimits {
     private final RateSettings settings;
     private final LongSupplier nanos;
     private final Optional<Buckets<String>> commentsOfUsers;
-    private final Optional<Buckets<Network>> commentsOfAddresses;
+    private final Optional<Buckets<Client>> commentsOfAddresses;
 
     /** Without limits for comments. */
     public RateLimits(RateSettings settings, LongSupplier nanos) {
@@ -62,16 +62,29 @@ public final class RateLimits {
         return clients.of(request.client(), request.headers());
     }
 
-    /** The limit by address. */
+    /** Applies the limit by address, and charges a request that a proxy has forwarded to the client behind it. */
     public Gate gate() {
-        return addresses.<Gate>map(gate -> gate).orElse(Gate.OPEN);
+        return new Gate() {
+            @Override
+            public void arrive(InetAddress client, HttpHeaders headers) {
+                addresses.ifPresent(limit -> limit.arrive(client, headers));
+            }
+
+            @Override
+            public void check(Request request) {
+                InetAddress client = clientOf(request);
+                if (request.chargedTo().isTrusted() && !clients.isTrusted(client)) {
+                    request.chargeTo(Client.of(client));
+                }
+            }
+        };
     }
 
     /** Adds the limit by user to an identification. */
     public Identification users(Identification identification) {
         return addresses.isEmpty() && users.isEmpty()
                 ? identification
-                : (request, responder, next) -> identification.identify(request, responder, () -> {
+                : (request, asker, next) -> identification.identify(request, asker, () -> {
                     take(request);
                     next.run();
                 });
@@ -112,7 +125,7 @@ public final class RateLimits {
         // The user comes first, so that one refused user cannot use up the comments of a shared address.
         commentsOfUsers.ifPresent(buckets -> requireToken(buckets.tryTake(user), "comments of this user"));
         commentsOfAddresses.ifPresent(
-                buckets -> requireToken(buckets.tryTake(Network.of(clientOf(request))), "comments of this address"));
+                buckets -> requireToken(buckets.tryTake(Client.of(clientOf(request))), "comments of this address"));
     }
 
     /**
@@ -146,7 +159,7 @@ public final class RateLimits {
      * @throws ProblemException 429 if a limit is exceeded
      */
     public void callAgain(Request opened) {
-        gate().arrive(opened.client(), opened.headers());
+        addresses.ifPresent(limit -> limit.arrive(opened.client(), opened.headers()));
         take(opened);
     }
 
@@ -158,8 +171,8 @@ public final class RateLimits {
         private static final Duration HOUR = Duration.ofHours(1);
 
         private final ClientAddress addresses;
-        private final Buckets<Network> byAddress;
-        private final Buckets<Network> byNetwork;
+        private final Buckets<Client> byAddress;
+        private final Buckets<Client> byNetwork;
 
         /** {@code null} while there is no advice. */
         private volatile String hint;
@@ -180,14 +193,14 @@ public final class RateLimits {
 
         void take(Request request) {
             InetAddress address = addresses.of(request.client(), request.headers());
-            Network client = Network.of(address);
+            Client client = Client.of(address);
             // The address comes first, so that one refused address cannot use up the visitors of its neighbours.
             int seconds = byAddress.tryTake(client);
             if (seconds > 0) {
                 noteProxy(request, address);
                 throw tooMany("address", seconds);
             }
-            seconds = byNetwork.tryTake(client.wider());
+            seconds = byNetwork.tryTake(client.network());
             if (seconds > 0) {
                 throw tooMany("network", seconds);
             }
@@ -216,16 +229,16 @@ public final class RateLimits {
      * Refuses an address that calls too often, before the body is read or a token is checked. If many users share a
      * refused address, it is probably a proxy, and {@link #hint} reports that.
      */
-    private static final class AddressGate implements Gate {
+    private static final class AddressGate {
         private static final int CROWDS_MAX = 100;
         private static final Duration CROWD_AGE_MAX = Duration.ofMinutes(1);
         /** More users than a household has. */
         private static final int CROWD = 10;
 
         private final ClientAddress addresses;
-        private final Buckets<Network> buckets;
+        private final Buckets<Client> buckets;
         /** For each recently refused address: hashes of its users and of its {@code X-Forwarded-For} values. */
-        private final Cache<Network, Set<Integer>> crowds;
+        private final Cache<Client, Set<Integer>> crowds;
 
         private volatile String hint = "";
 
@@ -240,10 +253,9 @@ public final class RateLimits {
                     .build();
         }
 
-        @Override
-        public void arrive(InetAddress client, HttpHeaders headers) {
+        void arrive(InetAddress client, HttpHeaders headers) {
             InetAddress address = addresses.of(client, headers);
-            Network network = Network.of(address);
+            Client network = Client.of(address);
             try {
                 buckets.take(network);
             } catch (ProblemException e) {
@@ -261,7 +273,7 @@ public final class RateLimits {
         void identified(Request request, String user) {
             if (hint.isEmpty() && crowds.estimatedSize() > 0) {
                 InetAddress address = addresses.of(request.client(), request.headers());
-                join(address, crowds.getIfPresent(Network.of(address)), user);
+                join(address, crowds.getIfPresent(Client.of(address)), user);
             }
         }
 
@@ -279,9 +291,5 @@ public final class RateLimits {
         Optional<String> hint() {
             return Optional.of(hint).filter(text -> !text.isEmpty());
         }
-
-        /** {@link #arrive} has done the check. */
-        @Override
-        public void check(Request request) {}
     }
 }

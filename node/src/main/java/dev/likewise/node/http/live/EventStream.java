@@ -28,8 +28,13 @@ final class EventStream implements StreamedBody, Viewing.Form {
     public void begins(StreamedBody.Output stream) {
         out = stream;
         hub.counters().stream(1);
-        viewing = new Viewing(hub, () -> request.caller().user(), out, this);
+        viewing = new Viewing(hub, request, out, this);
         out.write(JsonBytes.ascii("retry: " + Sink.retryMillis() + "\n\n"));
+        if (viewing.reserve(first.size()).isPresent()) {
+            // Others have taken the room since the route checked it. The client reconnects and then learns why.
+            out.end();
+            return;
+        }
         first.forEach(count -> viewing.watch(count.post(), false, count.with(), count));
     }
 

@@ -60,7 +60,7 @@ public final class LiveApi {
 
     private void stream(Request request, Responder responder, List<String> posts) {
         Set<String> with = request.query().words("with", LiveCount.EXTRAS);
-        hub.requireRoom(posts.size());
+        ProblemException.throwIfPresent(hub.subscriptions().check(request.chargedTo(), posts.size()));
         hub.services().reader().run(responder, reader -> {
             List<LiveCount> first = posts.stream()
                     .map(post -> LiveCount.read(hub.services(), reader, post, with))

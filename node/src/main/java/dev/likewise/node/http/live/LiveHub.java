@@ -5,13 +5,12 @@ import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.HttpCounters.LiveCounters;
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.LoopMembers;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.store.StoreException;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     private static final long SLOTS_MAX = 64;
 
-    private static final int RETRY_SECONDS = 5;
+    private static final int STOP_SECONDS = 5;
 
     /** A post with more watchers always goes by the slots, because one burst to all of them would delay taps. */
     private static final int AT_ONCE_WATCHERS_MAX = 1_000;
@@ -85,7 +84,6 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     private final AtomicBoolean atOnceScheduled = new AtomicBoolean();
     private final long tickNanos;
-    private final AtomicInteger watched = new AtomicInteger();
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-live"));
 
@@ -175,13 +173,8 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         return counters;
     }
 
-    /** @throws ProblemException 503 if there is no room to watch this many more posts */
-    void requireRoom(int posts) {
-        if (watched.get() + posts > settings.watchedMax()) {
-            throw new ProblemException(ProblemType.OVERLOADED, "too many posts are watched")
-                    .retryAfter(RETRY_SECONDS)
-                    .shed(ShedReason.WATCHERS);
-        }
+    Budget subscriptions() {
+        return services.budgets().of(Resource.SUBSCRIPTIONS);
     }
 
     /** Adds a client to the smallest cohort of its event loop, which starts its heartbeats. Call on that loop. */
@@ -219,7 +212,6 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     /** Pushes a post to a client, from the next slot of its cohort on. Call on the client's event loop. */
     LiveTopic watch(String post, Set<String> with, Cohort cohort, Viewing listener) {
-        watched.incrementAndGet();
         LiveTopic topic = topics.compute(post, (id, known) -> {
             if (known == null) {
                 services.reader().follow(Watched.POST, id, true);
@@ -244,12 +236,6 @@ public final class LiveHub implements CountWatch, AutoCloseable {
             services.reader().follow(Watched.POST, id, false);
             return null;
         });
-        watched.decrementAndGet();
-    }
-
-    /** The number of watched posts, summed over all clients. */
-    public int watched() {
-        return watched.get();
     }
 
     private void push() {
@@ -321,7 +307,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     public void close() {
         ticker.shutdownNow();
         try {
-            if (!ticker.awaitTermination(RETRY_SECONDS, TimeUnit.SECONDS)) {
+            if (!ticker.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("The last tick did not end in time");
             }
         } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.TapRequest.Age;
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.http.auth.Credentials;
 import dev.likewise.node.http.likes.KeyedLock;
 import dev.likewise.node.http.likes.Reactions;
@@ -85,6 +86,11 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     }
 
     @Override
+    public Client chargedTo() {
+        return request.chargedTo();
+    }
+
+    @Override
     public Executor executor() {
         return socket.loop();
     }
@@ -93,7 +99,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     public void opened(WebSocket opened) {
         socket = opened;
         hub.counters().socket(1);
-        viewing = new Viewing(hub, this::user, socket, this);
+        viewing = new Viewing(hub, request, socket, this);
         tokenMissing = !anonymous && credentials.areMissing(request);
         if (tokenMissing) {
             CompletableFuture.delayedExecutor(AUTH_SECONDS, TimeUnit.SECONDS, socket.loop())
@@ -110,6 +116,9 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     }
 
     private void hello() {
+        if (request.caller().has(GATEWAY_SCOPE)) {
+            request.chargeTo(Client.TRUSTED);
+        }
         if (user() != null) {
             hub.enter(user(), this);
         }
@@ -237,7 +246,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         checking = false;
         if (problem.type() == ProblemType.UNAUTHORIZED) {
             socket.close(WebSocket.UNAUTHORIZED, problem.getMessage());
-        } else if (problem.type() == ProblemType.OVERLOADED) {
+        } else if (problem.shed() != null) {
             services.counters().sheds().count(problem.shed());
             socket.close(WebSocketCloseStatus.TRY_AGAIN_LATER, problem.getMessage());
         } else {
@@ -253,7 +262,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             throw ProblemException.field(
                     "posts", "posts: too many on this socket (expected: at most " + postsMax() + " together)");
         }
-        hub.requireRoom((int) more);
+        ProblemException.throwIfPresent(viewing.reserve((int) more));
         List<String> unread = new ArrayList<>();
         for (String post : posts) {
             LiveCount known = LiveCount.inMemory(services, post, with);
@@ -265,7 +274,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
         socket.flush();
         if (!unread.isEmpty()) {
             // If the pool is full, the next tick shows these counts.
-            services.pool().offer(() -> unread.forEach(post -> read(post, with)));
+            services.pool().offer(chargedTo(), () -> unread.forEach(post -> read(post, with)));
         }
     }
 
@@ -372,6 +381,11 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             this.id = id;
             this.like = like;
             this.done = done;
+        }
+
+        @Override
+        public Client chargedTo() {
+            return request.chargedTo();
         }
 
         @Override

@@ -1,17 +1,20 @@
 package dev.likewise.node.http.live;
 
+import dev.likewise.node.budget.Budget.Lease;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.live.LiveHub.Cohort;
 import dev.likewise.node.http.live.LiveHub.LiveTopic;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.replication.store.StoreException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Supplier;
 
 /**
  * The posts that one client watches. The client gets the latest count of a post if it differs from the last one sent,
@@ -22,7 +25,8 @@ final class Viewing {
     private final LikeReader reader;
     private final ScheduledExecutorService loop;
     private final Cohort cohort;
-    private final Supplier<String> viewer;
+    private final Request request;
+    private final Lease subscriptions;
     private final Sink out;
     private final Form form;
     private final Map<String, Watched> watched = new HashMap<>();
@@ -72,12 +76,13 @@ final class Viewing {
         }
     }
 
-    /** @param viewer gives the user; {@code null} for an anonymous client */
-    Viewing(LiveHub hub, Supplier<String> viewer, Sink out, Form form) {
+    /** @param request opened the stream or the socket, and holds the current caller */
+    Viewing(LiveHub hub, Request request, Sink out, Form form) {
         this.hub = hub;
         this.reader = hub.services().reader();
         this.loop = out.loop();
-        this.viewer = viewer;
+        this.request = request;
+        this.subscriptions = hub.subscriptions().lease(request.chargedTo());
         this.out = out;
         this.form = form;
         this.cohort = hub.enter(loop, this);
@@ -92,6 +97,11 @@ final class Viewing {
         return watched.containsKey(post);
     }
 
+    /** Charges further posts to the budget. Call it before {@link #watch}, with the number of new posts. */
+    Optional<Rejection> reserve(int posts) {
+        return subscriptions.transferTo(request.chargedTo()).or(() -> subscriptions.grow(posts));
+    }
+
     /**
      * Starts to show a post. A post that is watched already is sent again.
      *
@@ -101,7 +111,7 @@ final class Viewing {
     void watch(String post, boolean byDisplay, Set<String> with, LiveCount known) {
         Watched one = watched.get(post);
         if (one == null || !one.with.equals(with)) {
-            unwatch(post);
+            remove(post);
             one = new Watched(hub.watch(post, with, cohort, this), with);
             watched.put(post, one);
         }
@@ -144,6 +154,11 @@ final class Viewing {
 
     /** Stops watching a post. */
     void unwatch(String post) {
+        remove(post);
+        subscriptions.resize(watched.size());
+    }
+
+    private void remove(String post) {
         Watched one = watched.remove(post);
         if (one != null) {
             waiting.remove(one);
@@ -155,6 +170,7 @@ final class Viewing {
     void end() {
         watched.values().forEach(one -> hub.leave(one.topic, cohort, this));
         watched.clear();
+        subscriptions.release();
         waiting.clear();
         cohort.leave(this);
     }
@@ -217,7 +233,7 @@ final class Viewing {
             waiting.add(one);
             return;
         }
-        String user = viewer.get();
+        String user = request.caller().user();
         if (user == null) {
             put(one, one.latest.hidden());
             return;
@@ -237,8 +253,8 @@ final class Viewing {
             return;
         }
         String post = one.topic.post();
-        String user = viewer.get();
-        one.asking = hub.services().pool().offer(() -> {
+        String user = request.caller().user();
+        one.asking = hub.services().pool().offer(request.chargedTo(), () -> {
             boolean isHidden = isHidden(post, user);
             loop.execute(() -> answered(one, isHidden));
         });

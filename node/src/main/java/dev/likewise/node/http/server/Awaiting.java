@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Client;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.replication.store.StoreException;
 import java.util.concurrent.Executor;
@@ -9,6 +10,9 @@ import org.slf4j.LoggerFactory;
 public interface Awaiting {
     /** The connection's event loop: the same object for all connections of one loop. */
     Executor executor();
+
+    /** The client whose share of the budgets pays for this work. */
+    Client chargedTo();
 
     /** Ends the wait with a problem. */
     void refuse(ProblemException problem);

@@ -1,54 +1,83 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A request's body while it arrives. Its bytes are always counted, and kept only if the route reads them. Kept bytes
- * count against the server's {@link Budget} until the request is answered. Used by one thread.
+ * The body of a request while it arrives. Its bytes are always counted, but kept only if the route reads them. Kept and
+ * decompressed bytes are charged to the budget until the request has its response. Used by one thread at a time.
  */
 final class Body {
+    /**
+     * The largest body of an end user. It fits a lookup of 200 of the longest ids, and bounds the time that an event loop
+     * spends on parsing.
+     */
+    private static final int END_USER_BYTES_MAX = 128 << 10;
+
     private static final byte[] EMPTY = new byte[0];
     private static final int FIRST_BYTES = 512;
 
-    private final RouteSpec.Body kind;
-    private final int bytesMax;
+    private final Request request;
     private final Budget budget;
+    private final Budget.Lease lease;
+    private final long announced;
+    private final RouteSpec.Body kind;
+    private int bytesMax;
+    private String remedy = "";
     private byte[] bytes = EMPTY;
     private int length;
-    private int taken;
 
-    Body(RouteSpec.Body kind, int bytesMax, Budget budget) {
-        this.kind = kind;
-        this.bytesMax = bytesMax;
+    /**
+     * @param announced the {@code Content-Length}, or 0
+     * @throws ProblemException 413 if that is too large for any caller
+     */
+    Body(Request request, long announced, Limits limits, Budget budget) {
+        this.request = request;
         this.budget = budget;
+        this.lease = budget.lease(request.chargedTo());
+        this.announced = announced;
+        this.kind = request.spec().body();
+        this.bytesMax = kind == RouteSpec.Body.LINES ? limits.batchBytesMax() : limits.bodyBytesMax();
+        requireWithinLimit(announced);
     }
 
     /**
-     * Checks an announced length, and reserves nothing. So a client that only announces takes no room from others.
+     * Applies the limits of the caller, who is now identified. This reserves nothing, so a client that only announces a
+     * body takes no memory from others.
      *
-     * @throws ProblemException 413 if the body is too large, 503 if the server has no room for it now
+     * @throws ProblemException 413 if the body is too large, and 429 or 503 if the budget has no room for it
      */
-    void requireRoom(long announced) {
-        requireWithinLimit(announced);
-        if (kind.isKept() && announced > Math.max(0, budget.bytesMax - budget.taken())) {
-            throw Budget.full();
+    void admit() {
+        if (!request.isFromBackEnd() && bytesMax > END_USER_BYTES_MAX) {
+            bytesMax = END_USER_BYTES_MAX;
+            remedy = request.spec()
+                    .route()
+                    .bulkScope()
+                    .map(scope -> ", or the scope " + scope)
+                    .orElse("");
+            requireWithinLimit(Math.max(announced, length));
+        }
+        if (kind.isKept()) {
+            ProblemException.throwIfPresent(lease.transferTo(request.chargedTo()));
+            if (announced > bytes.length) {
+                ProblemException.throwIfPresent(budget.check(request.chargedTo(), announced - bytes.length));
+            }
         }
     }
 
     /**
      * Copies a part of the body.
      *
-     * @throws ProblemException as {@link #requireRoom}
+     * @throws ProblemException as {@link #admit}
      */
     void add(ByteBuf part) {
         int more = part.readableBytes();
         requireWithinLimit((long) length + more);
         if (kind.isKept() && more > 0) {
-            makeRoom(length + more);
+            ensureCapacity(length + more);
             part.readBytes(bytes, length, more);
         }
         length += more;
@@ -56,16 +85,20 @@ final class Body {
 
     private void requireWithinLimit(long total) {
         if (total > bytesMax) {
-            throw new ProblemException(
-                    ProblemType.CONTENT_TOO_LARGE, "the body (expected: up to " + bytesMax + " bytes)");
+            throw tooLarge("the body");
         }
     }
 
-    private void makeRoom(int needed) {
+    private ProblemException tooLarge(String what) {
+        return new ProblemException(
+                ProblemType.CONTENT_TOO_LARGE, what + " (expected: up to " + bytesMax + " bytes" + remedy + ")");
+    }
+
+    private void ensureCapacity(int needed) {
         if (bytes.length < needed) {
-            int capacity = Math.min(bytesMax, Math.max(FIRST_BYTES, Math.max(needed, 2 * bytes.length)));
-            budget.take(capacity - taken);
-            taken = capacity;
+            long most = announced >= needed ? announced : bytesMax;
+            int capacity = (int) Math.min(most, Math.max(FIRST_BYTES, Math.max(needed, 2 * bytes.length)));
+            ProblemException.throwIfPresent(lease.resize(capacity));
             bytes = Arrays.copyOf(bytes, capacity);
         }
     }
@@ -74,17 +107,22 @@ final class Body {
         return length == 0;
     }
 
+    /** Whether {@link #decode} has to decompress the body, which is too slow for an event loop. */
+    boolean isCompressed() {
+        String encoding = request.header(HttpHeaderNames.CONTENT_ENCODING);
+        return "gzip".equalsIgnoreCase(encoding) || "x-gzip".equalsIgnoreCase(encoding);
+    }
+
     /**
-     * Hands the whole body over, inflated. Call it once.
+     * Returns the whole body, decompressed. Call it once.
      *
-     * @throws ProblemException 415 for a wrong type or encoding, 413 if it inflates too far, 400 if it is damaged or
-     *     if the route takes no body
+     * @throws ProblemException 415 for a wrong type or encoding; 400 if the body is damaged or the route takes none;
+     *     otherwise as {@link #admit}, for the decompressed size
      */
-    byte[] decode(Request request) {
+    byte[] decode() {
         kind.media().require(request.header(HttpHeaderNames.CONTENT_TYPE));
         String encoding = request.header(HttpHeaderNames.CONTENT_ENCODING);
-        boolean gzip = "gzip".equalsIgnoreCase(encoding) || "x-gzip".equalsIgnoreCase(encoding);
-        if (!gzip && encoding != null && !"identity".equalsIgnoreCase(encoding)) {
+        if (!isCompressed() && encoding != null && !"identity".equalsIgnoreCase(encoding)) {
             throw ProblemException.field(
                             ProblemType.UNSUPPORTED_MEDIA_TYPE,
                             "Content-Encoding",
@@ -93,46 +131,24 @@ final class Body {
         }
         byte[] sent = bytes.length > length ? Arrays.copyOf(bytes, length) : bytes;
         bytes = EMPTY;
-        byte[] plain = gzip && sent.length > 0 ? Gzip.inflate(sent, bytesMax) : sent;
+        byte[] plain = isCompressed() ? Gzip.inflate(sent, this::reserveInflated) : sent;
         if (kind == RouteSpec.Body.NONE && !JsonFields.read(plain).isWithin(Map.of())) {
             throw ProblemException.field("body", "body: this request takes no body (expected: none, or {})");
         }
         return plain;
     }
 
-    /** Gives the room back. May be called again. */
-    void release() {
-        if (taken > 0) {
-            budget.taken.addAndGet(-taken);
-            taken = 0;
-            bytes = EMPTY;
+    private void reserveInflated(int total) {
+        if (total > bytesMax) {
+            throw tooLarge("the decompressed body");
         }
+        ProblemException.throwIfPresent(lease.resize((long) length + total));
     }
 
-    /** The memory for the bodies of all connections of one server. Safe for all threads. */
-    static final class Budget {
-        private final long bytesMax;
-        private final AtomicLong taken = new AtomicLong();
-
-        Budget(long bytesMax) {
-            this.bytesMax = bytesMax;
-        }
-
-        long taken() {
-            return taken.get();
-        }
-
-        private void take(int bytes) {
-            if (taken.addAndGet(bytes) > bytesMax) {
-                taken.addAndGet(-bytes);
-                throw full();
-            }
-        }
-
-        private static ProblemException full() {
-            return new ProblemException(ProblemType.OVERLOADED, "too many request bodies are on their way")
-                    .retryAfter(1)
-                    .shed(HttpCounters.ShedReason.BODIES);
+    /** Returns the memory to the budget. The body must not be used afterwards. */
+    void release() {
+        if (kind.isKept()) {
+            lease.release();
         }
     }
 }

@@ -1,5 +1,8 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.Unpooled;
@@ -28,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's socket, whatever protocol it speaks: the deadlines for slow clients, and the orderly end. This handler
+ * A client's socket, whatever protocol it speaks: its buffers, the deadlines for slow clients, and the orderly end. This handler
  * stands before the decoder, where it sees each byte arrive. It tells later handlers by an {@link Event}. Runs on the
  * event loop.
  */
@@ -37,6 +40,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** No client gives up sooner than this. A client that only has nothing more to send half-closes at once. */
     private static final int GIVE_UP_MILLIS = 500;
+
+    /** The budget for connections covers buffers of this size in each direction. */
+    private static final int FREE_BUFFER_BYTES = 2 << 10;
 
     /** Reasons to end a connection. Each protocol does that in its own way. */
     enum Event {
@@ -62,15 +68,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final HttpServer server;
     private final SocketChannel channel;
     private final InetAddress client;
+    private final Client chargedTo;
+    private final Buffers input;
+    private final Buffers output;
     private final Sweeper sweeper;
     private ChannelHandlerContext context;
     private boolean inputEnded;
     private boolean givenUp;
 
-    Connection(HttpServer server, SocketChannel channel, Sweeper sweeper) {
+    Connection(HttpServer server, SocketChannel channel, Client chargedTo, Sweeper sweeper) {
         this.server = server;
         this.channel = channel;
         this.client = channel.remoteAddress().getAddress();
+        this.chargedTo = chargedTo;
+        this.input = new Buffers(Resource.REQUEST_BYTES);
+        this.output = new Buffers(Resource.RESPONSE_BYTES);
         this.sweeper = sweeper;
     }
 
@@ -80,6 +92,33 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     InetAddress client() {
         return client;
+    }
+
+    /** The client that pays for this connection, and by default for its requests. */
+    Client chargedTo() {
+        return chargedTo;
+    }
+
+    /** Charges the buffers to the client of a WebSocket or a stream, for which a proxy has dedicated this connection. */
+    void dedicateTo(Client other) {
+        if (input.lease
+                .transferTo(other)
+                .or(() -> output.lease.transferTo(other))
+                .isPresent()) {
+            context.close();
+        }
+    }
+
+    /** Reports the memory that the protocol holds for incomplete messages. Closes the connection if that is too much. */
+    void holdsInput(long bytes) {
+        input.resize(bytes);
+    }
+
+    /** Runs work that this connection has caused outside a read. Closes the connection if its CPU time is used up. */
+    void runMetered(Runnable work) {
+        if (server.budgets().cpu().run(chargedTo, work).isPresent()) {
+            context.close();
+        }
     }
 
     /** Whether the connection ends when its open requests are answered. */
@@ -115,6 +154,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         sweeper.connections.remove(this);
+        input.resize(0);
+        output.resize(0);
     }
 
     @Override
@@ -213,6 +254,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void checkDeadlines() {
+        // Large responses are charged as a whole. This covers what piles up until the channel becomes unwritable.
+        output.resize(HttpServer.WATER_MARK.high() - channel.bytesBeforeUnwritable());
         Timeouts timeouts = server.timeouts();
         if (!channel.config().isAutoRead()) {
             // The server does not read now, so the client is not late.
@@ -227,6 +270,26 @@ final class Connection extends ChannelInboundHandlerAdapter {
             context.fireUserEventTriggered(Event.REQUEST_LATE);
         } else if (idle.isOver(server.idleMillis())) {
             context.fireUserEventTriggered(Event.IDLE);
+        }
+    }
+
+    /** The charge for the buffers of one direction. */
+    private final class Buffers {
+        private final Budget.Lease lease;
+        private long charged;
+
+        Buffers(Resource resource) {
+            lease = server.budgets().of(resource).lease(chargedTo);
+        }
+
+        void resize(long bytes) {
+            long due = channel.isOpen() ? Math.max(0, bytes - FREE_BUFFER_BYTES) : 0;
+            if (due != charged) {
+                charged = due;
+                if (lease.resize(due).isPresent()) {
+                    context.close();
+                }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Client;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -8,15 +9,14 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Takes a request to its route in two steps. {@link #open} sees only the head: it finds the route and asks the {@link
- * Gate}, so that a refused request costs no body. {@link #run} gets the body, identifies the caller and calls the route.
- * Safe for all threads; never blocks.
+ * Takes a request to its route in three steps, the cheapest first. {@link #open} finds the route and asks the {@link
+ * Gate}, and {@link #identify} authenticates the caller. Both need only the head, so a rejected request costs no body.
+ * {@link #run} decodes the body and calls the route. Thread-safe; never blocks.
  */
 public final class Dispatcher {
     /** Only forwarded requests find the routes whose paths begin like this. */
@@ -44,16 +44,16 @@ public final class Dispatcher {
     @FunctionalInterface
     public interface Identification {
         /** Grants all scopes, without a user. For a port whose {@link Gate} admits only operators. */
-        Identification OPERATOR = (request, responder, next) -> {
+        Identification OPERATOR = (request, asker, next) -> {
             request.setCaller(new Caller(null, Set.of(), true));
             next.run();
         };
 
         /**
-         * Sets {@link Request#caller} and runs {@code next}, at once or later on {@link Responder#executor}. If the
-         * credentials are wrong, throws or answers a problem instead.
+         * Sets {@link Request#caller} and runs {@code next}, at once or later on {@link Awaiting#executor}. If the
+         * credentials are wrong, throws or refuses instead.
          */
-        void identify(Request request, Responder responder, Runnable next);
+        void identify(Request request, Awaiting asker, Runnable next);
     }
 
     /**
@@ -104,14 +104,16 @@ public final class Dispatcher {
     private final Limits limits;
     private final Mount mount;
     private final RequestObserver observer;
-    private final Body.Budget bodies;
+    private final ReadPool pool;
 
+    /** @param pool decompresses bodies */
     public Dispatcher(
             Router router,
             Gate gate,
             Identification identification,
             Cors cors,
             Limits limits,
+            ReadPool pool,
             Mount mount,
             RequestObserver observer) {
         this.router = router;
@@ -121,7 +123,7 @@ public final class Dispatcher {
         this.limits = limits;
         this.mount = mount;
         this.observer = observer;
-        this.bodies = new Body.Budget(limits.bodiesBytesMax());
+        this.pool = pool;
     }
 
     Cors cors() {
@@ -130,10 +132,6 @@ public final class Dispatcher {
 
     Limits limits() {
         return limits;
-    }
-
-    long bodyBytesHeld() {
-        return bodies.taken();
     }
 
     /** @throws ProblemException if the request has no route or is refused */
@@ -176,23 +174,39 @@ public final class Dispatcher {
                 ProblemType.NOT_ACCEPTABLE, "Accept: no type that this path has (expected: " + expected + ")");
     }
 
-    /** @param request {@code null} for a refused request, whose body is only skipped */
-    Body newBody(Request request) {
-        RouteSpec.Body kind =
-                request == null ? RouteSpec.Body.IGNORED : request.spec().body();
-        return new Body(kind, kind == RouteSpec.Body.LINES ? limits.batchBytesMax() : limits.bodyBytesMax(), bodies);
+    /** Authenticates the caller and then runs {@code next} on the asker's executor, or refuses the asker. */
+    void identify(Request request, Awaiting asker, Runnable next) {
+        asker.guard(() -> identification.identify(
+                request,
+                asker,
+                () -> asker.guard(() -> {
+                    if (request.isFromBackEnd()) {
+                        request.chargeTo(Client.TRUSTED);
+                    }
+                    next.run();
+                })));
     }
 
-    /** Runs a complete request. The responder gets an answer, whatever is thrown. */
+    /** Runs a complete request of an identified caller. The responder gets a response, whatever is thrown. */
     void run(Request request, Body body, Responder responder) {
         request.begin();
         responder.guard(() -> {
-            if (!body.isEmpty() && !request.isSafe()) {
-                request.setBody(body.decode(request));
+            if (body.isEmpty() || request.isSafe()) {
+                request.spec().route().handle(request, responder);
+            } else if (body.isCompressed()) {
+                pool.run(responder, () -> {
+                    byte[] plain = body.decode();
+                    responder.executor().execute(() -> responder.guard(() -> handle(request, plain, responder)));
+                });
+            } else {
+                handle(request, body.decode(), responder);
             }
-            Runnable route = () -> request.spec().route().handle(request, responder);
-            identification.identify(request, responder, () -> responder.guard(route));
         });
+    }
+
+    private static void handle(Request request, byte[] body, Responder responder) {
+        request.setBody(body);
+        request.spec().route().handle(request, responder);
     }
 
     /**
@@ -213,21 +227,17 @@ public final class Dispatcher {
             throw new ProblemException(ProblemType.NOT_READABLE, "this version does not have the path");
         }
         Request request = new Request(
-                head, target, match.resource().spec(head.method()), match, client(read), System.nanoTime(), server);
+                head,
+                target,
+                match.resource().spec(head.method()),
+                match,
+                Request.clientOf(read).orElse(null),
+                System.nanoTime(),
+                server);
         request.setCaller(new Caller(user, Set.copyOf(read.getScopesList()), read.getTrusted()));
         request.setForwarded(read);
         request.spec().route().admit(request);
         request.spec().route().handle(request, responder);
-    }
-
-    private static InetAddress client(ForwardedRead read) {
-        try {
-            return read.getClient().isEmpty()
-                    ? null
-                    : InetAddress.getByAddress(read.getClient().toByteArray());
-        } catch (UnknownHostException e) {
-            throw ProblemException.field("client", "client: " + read.getClient().size() + " bytes (expected: 4 or 16)");
-        }
     }
 
     /** @param request {@code null} if the request reached no route */

@@ -4,12 +4,13 @@ import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.IntConsumer;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Inflates a body, up to a limit (RFC 1952). Netty's decoder accepts a body that is cut off, so half a batch would
+ * Inflates a body (RFC 1952). Netty's decoder accepts a body that is cut off, so half a batch would
  * count. {@link java.util.zip.GZIPInputStream} ignores trailing bytes, and overflows the stack on many empty
  * members.
  */
@@ -25,22 +26,23 @@ final class Gzip {
     private static final int PIECE_BYTES = 8 << 10;
 
     private final ByteBuffer in;
-    private final int max;
+    private final IntConsumer reserve;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final byte[] piece = new byte[PIECE_BYTES];
 
-    private Gzip(byte[] body, int max) {
+    private Gzip(byte[] body, IntConsumer reserve) {
         this.in = ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN);
-        this.max = max;
+        this.reserve = reserve;
     }
 
     /**
      * Inflates a whole body, of one member or several.
      *
-     * @throws ProblemException 413 if it is larger than {@code max} inflated, 400 if it is not gzip
+     * @param reserve gets the total size before the result grows to it, and throws to stop the decompression
+     * @throws ProblemException 400 if the body is not gzip
      */
-    static byte[] inflate(byte[] body, int max) {
-        Gzip gzip = new Gzip(body, max);
+    static byte[] inflate(byte[] body, IntConsumer reserve) {
+        Gzip gzip = new Gzip(body, reserve);
         Inflater inflater = new Inflater(true);
         try {
             do {
@@ -90,9 +92,7 @@ final class Gzip {
         while (!inflater.finished()) {
             int length = inflater.inflate(piece);
             require(length > 0 || inflater.finished());
-            if (length > max - out.size()) {
-                throw new ProblemException(ProblemType.CONTENT_TOO_LARGE, "more than " + max + " bytes when inflated");
-            }
+            reserve.accept(out.size() + length);
             crc.update(piece, 0, length);
             out.write(piece, 0, length);
         }

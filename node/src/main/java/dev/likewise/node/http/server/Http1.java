@@ -6,6 +6,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -33,11 +34,20 @@ final class Http1 extends HttpRequestDecoder {
     private static final String CONTENT_LENGTH = "Content-Length";
     private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
 
+    /** A header field of four bytes becomes objects of about 128 bytes. */
+    private static final int HEAD_EXPANSION = 32;
+
     private final Connection connection;
     private ChannelHandlerContext context;
     private int unanswered;
     private boolean inBody;
     private boolean folded;
+
+    /** The bytes of an incomplete head or trailer that have already become objects. */
+    private int partialBytes;
+
+    /** Bounds the decoder's buffer for lines, which never shrinks. */
+    private int longestHeadBytes;
 
     private Http1(Connection connection, Limits limits) {
         super(new HttpDecoderConfig()
@@ -64,6 +74,7 @@ final class Http1 extends HttpRequestDecoder {
         pipeline.remove(RequestHandler.class);
         pipeline.remove(Encoder.class);
         pipeline.remove(FlushConsolidationHandler.class);
+        connection.holdsInput(0);
         socket.open(pipeline, connection);
         // The decoder goes last, because it passes the bytes behind the handshake to the next handler.
         pipeline.remove(Http1.class);
@@ -75,11 +86,27 @@ final class Http1 extends HttpRequestDecoder {
     }
 
     @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+        super.channelRead(ctx, bytes);
+        if (!ctx.isRemoved()) {
+            int undecoded = actualReadableBytes() == 0 ? 0 : internalBuffer().capacity();
+            connection.holdsInput((long) HEAD_EXPANSION * partialBytes + longestHeadBytes + undecoded);
+        }
+    }
+
+    @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws Exception {
         int from = in.readerIndex();
         int known = out.size();
         super.decode(ctx, in, out);
         folded |= !inBody && hasIndentedLine(in, from, in.readerIndex());
+        partialBytes += in.readerIndex() - from;
+        if (out.size() > known) {
+            int contentBytes =
+                    out.get(known) instanceof HttpContent part ? part.content().readableBytes() : 0;
+            longestHeadBytes = Math.max(longestHeadBytes, partialBytes - contentBytes);
+            partialBytes = 0;
+        }
         for (int i = known; i < out.size(); i++) {
             if (out.get(i) instanceof HttpRequest head) {
                 opened();

@@ -92,7 +92,7 @@ final class Http2 extends ChannelDuplexHandler {
         Http2 http2 = new Http2(connection);
         pipeline.addLast(
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
-                new FrameTracker(connection.receiving),
+                new FrameTracker(connection),
                 http2.codec,
                 http2,
                 new Http2MultiplexHandler(new ChannelInitializer<Http2StreamChannel>() {
@@ -354,17 +354,24 @@ final class Http2 extends ChannelDuplexHandler {
 
     /**
      * Keeps a timer running while the client owes the rest of the preface, of a frame, or of a header block. Netty's
-     * decoder knows that, but does not tell. So this handler follows the heads of the frames, and checks nothing.
+     * decoder knows that, but does not tell. So this handler follows the heads of the frames, and checks nothing. It also
+     * reports the memory that the decoder holds meanwhile.
      */
     private static final class FrameTracker extends ChannelInboundHandlerAdapter {
+        /** The codec's objects and its two tables for header compression. */
+        private static final int CODEC_BYTES = 16 << 10;
+
+        private final Connection connection;
         private final Connection.Timer receiving;
         private final byte[] head = new byte[Http2CodecUtil.FRAME_HEADER_LENGTH];
         private int headLength;
         private int toSkip = Http2CodecUtil.connectionPrefaceBuf().readableBytes();
         private boolean inHeaders;
+        private long partialBytes;
 
-        FrameTracker(Connection.Timer receiving) {
-            this.receiving = receiving;
+        FrameTracker(Connection connection) {
+            this.connection = connection;
+            this.receiving = connection.receiving;
             receiving.start();
         }
 
@@ -381,9 +388,15 @@ final class Http2 extends ChannelDuplexHandler {
                 }
                 if (toSkip == 0 && headLength == 0 && !inHeaders) {
                     receiving.restartIf(at < end);
+                    partialBytes = 0;
                 }
             }
+            if (toSkip > 0 || headLength > 0 || inHeaders) {
+                // A single undecoded byte retains its whole buffer.
+                partialBytes += bytes.capacity();
+            }
             ctx.fireChannelRead(bytes);
+            connection.holdsInput(CODEC_BYTES + partialBytes);
         }
 
         private void addToHead(byte next) {

@@ -3,7 +3,6 @@ package dev.likewise.node.http.server;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
@@ -49,7 +48,7 @@ public record HttpCounters(
                 new ReasonCounters<>(VisitorEvent.class),
                 new ReasonCounters<>(CommentEvent.class),
                 new ReasonCounters<>(FilterOutcome.class),
-                new ViewCounters(new LongAdder(), new LongAdder(), new AtomicLong(), new LongAdder()),
+                new ViewCounters(new LongAdder(), new LongAdder(), new LongAdder()),
                 new GatewayCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
 
@@ -67,10 +66,9 @@ public record HttpCounters(
      * The views of posts.
      *
      * @param dropped views that found no room, or could not be written
-     * @param waitingBytes the memory of the views that are not written yet
      * @param writtenBytes of sketches
      */
-    public record ViewCounters(LongAdder taken, LongAdder dropped, AtomicLong waitingBytes, LongAdder writtenBytes) {}
+    public record ViewCounters(LongAdder taken, LongAdder dropped, LongAdder writtenBytes) {}
 
     /**
      * Clients of the Redis protocol.
@@ -117,19 +115,11 @@ public record HttpCounters(
     public enum ShedReason implements Label {
         /** Too many taps wait for a writer. */
         TAPS,
-        /** Too many reads wait for a thread. */
-        READS,
-        /** Request bodies use too much memory. */
-        BODIES,
         /** Too many batches run. */
         BATCHES,
-        /** Too many tokens wait to be checked. */
-        TOKENS,
-        /** Clients watch too many posts. */
-        WATCHERS,
-        /** Too many clients follow the changes. */
-        FOLLOWERS,
-        /** This user or address has sent too many requests. */
+        /** A budget is exhausted. */
+        BUDGET,
+        /** This user or address has exceeded its rate limit or its share of a budget. */
         RATE
     }
 

@@ -1,6 +1,9 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.bootstrap.ServerBootstrap;
@@ -10,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -60,7 +64,7 @@ import java.util.function.Consumer;
  */
 public final class HttpServer implements AutoCloseable {
     private static final int BACKLOG = 4_096;
-    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 << 10, 64 << 10);
+    static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 << 10, 64 << 10);
 
     /** Divides the idle time when connections run short. By default the result is still above nginx's minute. */
     private static final int CROWDED_IDLE_DIVISOR = 8;
@@ -145,11 +149,17 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void accept(SocketChannel channel) {
-        if (connections.size() >= limits().connectionsMax()) {
+        Client client = budgets.clientOf(channel.remoteAddress().getAddress());
+        Budget.Lease lease = budgets.of(Resource.CONNECTIONS).lease(client);
+        if (budgets.cpu().check(client).isPresent() || lease.grow(1).isPresent()) {
             channel.close();
             return;
         }
-        Connection connection = new Connection(this, channel, sweepers.get(channel.eventLoop()));
+        channel.closeFuture().addListener(closed -> lease.release());
+        if (budgets.cpu().appliesTo(client)) {
+            channel.pipeline().addLast(new CpuMeter(client));
+        }
+        Connection connection = new Connection(this, channel, client, sweepers.get(channel.eventLoop()));
         if (tls.isPresent()) {
             channel.pipeline().addLast(new TlsDetector(connection), connection, new AlpnDetector(connection));
         } else {
@@ -170,11 +180,6 @@ public final class HttpServer implements AutoCloseable {
     /** Empty if the server speaks no TLS. */
     public Optional<Tls> tls() {
         return tls;
-    }
-
-    /** Bytes of request bodies that are in memory now. */
-    public long bodyBytesHeld() {
-        return dispatcher.bodyBytesHeld();
     }
 
     /** One of the event loops, in turn, for a request that has no connection here. */
@@ -285,6 +290,22 @@ public final class HttpServer implements AutoCloseable {
         @Override
         public void close() {
             group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
+        }
+    }
+
+    /** Charges the time of each read to its client. It comes first in the pipeline, so that the time includes TLS. */
+    private final class CpuMeter extends ChannelInboundHandlerAdapter {
+        private final Client client;
+
+        CpuMeter(Client client) {
+            this.client = client;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            if (budgets.cpu().run(client, () -> ctx.fireChannelRead(bytes)).isPresent()) {
+                ctx.close();
+            }
         }
     }
 

@@ -24,11 +24,12 @@ public record Limits(
         int connectionsMax,
         int http2StreamsMax,
         long bodiesBytesMax,
- long requestsBytesMax,
- long responsesBytesMax,
- int addressSharePercent) {
+        long requestsBytesMax,
+        long responsesBytesMax,
+        int addressSharePercent) {
     /** 16 KiB, 16 KiB, 1 MiB, 8 MiB, 128 requests, 16,384 connections, 128 requests, three times 64 MiB, no shares. */
-    public static final Limits DEFAULT = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 128, 16_384, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+    public static final Limits DEFAULT =
+            new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 128, 16_384, 128, 64L << 20, 64L << 20, 64L << 20, 0);
 
     public Limits {
         requireBetween("request-line-bytes-max", requestLineBytesMax, 256, 1 << 20);

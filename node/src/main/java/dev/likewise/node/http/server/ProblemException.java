@@ -1,10 +1,12 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.replication.proto.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -53,6 +55,26 @@ public final class ProblemException extends RuntimeException {
     /** Like {@link #field(String, String)}, with another status than 400. */
     public static ProblemException field(ProblemType type, String field, String detail) {
         return new ProblemException(type, field, detail);
+    }
+
+    /** A 429 if the client's address holds its share of a budget, and a 503 if the budget is exhausted. */
+    public static ProblemException of(Rejection rejection) {
+        return of(rejection, 1);
+    }
+
+    /** As {@link #of(Rejection)}, for a resource that is freed at a known interval. */
+    public static ProblemException of(Rejection rejection, int retrySeconds) {
+        boolean share = rejection.cause() == Rejection.Cause.SHARE;
+        return new ProblemException(share ? ProblemType.TOO_MANY_REQUESTS : ProblemType.OVERLOADED, rejection.message())
+                .retryAfter(retrySeconds)
+                .shed(share ? ShedReason.RATE : ShedReason.BUDGET);
+    }
+
+    /** Throws {@link #of(Rejection)} if a budget has rejected the client. */
+    public static void throwIfPresent(Optional<Rejection> rejection) {
+        if (rejection.isPresent()) {
+            throw of(rejection.get());
+        }
     }
 
     /** The problem that a user's home has sent. */

@@ -1,6 +1,8 @@
 package dev.likewise.node.http.server;
 
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 
 /** The threads that wait for the disk, so that event loops need not. Reads beyond the queue are shed. */
 public final class ReadPool implements AutoCloseable {
@@ -9,28 +11,25 @@ public final class ReadPool implements AutoCloseable {
     private static final int BULK_THREADS = 2;
     private static final int BULK_QUEUE_MAX = 8;
 
-    private final BoundedThreads threads;
-    private final BoundedThreads bulk = new BoundedThreads("likewise-bulk", BULK_THREADS, BULK_QUEUE_MAX);
+    private final FairExecutor threads;
+    private final FairExecutor bulk =
+            new FairExecutor("likewise-bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
 
     /**
      * @param size how many threads, at least 1
-     * @param queueMax how many reads may wait for one, at least 1
+     * @param queued counts the reads that wait for one
      */
-    public ReadPool(int size, int queueMax) {
-        threads = new BoundedThreads("likewise-read", size, queueMax);
+    public ReadPool(int size, Budget queued) {
+        threads = new FairExecutor("likewise-read", size, queued);
     }
 
     /**
      * Queues a read that answers a client. An exception becomes a problem.
      *
-     * @throws ProblemException 503 if too many wait
+     * @throws ProblemException 429 or 503 if too many wait
      */
     public void run(Awaiting asker, Runnable answering) {
-        if (!threads.offer(() -> asker.guard(answering))) {
-            throw new ProblemException(ProblemType.OVERLOADED, "too many reads are waiting")
-                    .retryAfter(RETRY_SECONDS)
-                    .shed(ShedReason.READS);
-        }
+        ProblemException.throwIfPresent(threads.offer(asker.chargedTo(), () -> asker.guard(answering)));
     }
 
     /**
@@ -39,15 +38,15 @@ public final class ReadPool implements AutoCloseable {
      * @throws ProblemException 503 if eight pieces wait
      */
     public void runBulk(Awaiting asker, Runnable answering) {
-        if (!bulk.offer(() -> asker.guard(answering))) {
+        if (bulk.offer(asker.chargedTo(), () -> asker.guard(answering)).isPresent()) {
             throw new ProblemException(ProblemType.OVERLOADED, "too many imports and exports are waiting")
                     .retryAfter(RETRY_SECONDS);
         }
     }
 
     /** Queues a background read, which handles its own errors. Returns {@code false} if the queue is full. */
-    public boolean offer(Runnable reading) {
-        return threads.offer(reading);
+    public boolean offer(Client client, Runnable reading) {
+        return threads.offer(client, reading).isEmpty();
     }
 
     /** Takes no more reads, and waits for the queued ones. */

@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import com.google.protobuf.ByteString;
+import dev.likewise.node.budget.Client;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -8,8 +9,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.AsciiString;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /** One request as a route sees it. Read by one thread at a time. */
 public final class Request {
@@ -27,6 +30,7 @@ public final class Request {
     private final InetAddress client;
     private final HttpServer server;
     private final long readAfter;
+    private volatile Client chargedTo;
     private Caller caller = Caller.ANONYMOUS;
     private byte[] body = NO_BODY;
     private boolean forwarded;
@@ -49,6 +53,7 @@ public final class Request {
         this.client = client;
         this.server = server;
         this.readAfter = readAfter;
+        this.chargedTo = client == null ? Client.TRUSTED : server.budgets().clientOf(client);
     }
 
     public HttpMethod method() {
@@ -164,6 +169,7 @@ public final class Request {
                 .setTarget(target.path() + '?' + target.query().raw())
                 .setSession(headers.get(HeaderNames.SESSION, ""))
                 .setBody(ByteString.copyFrom(body))
+                .setClient(ByteString.copyFrom(chargedTo.address()))
                 .addAllScopes(caller.scopes())
                 .setTrusted(caller.trusted())
                 .build();
@@ -183,9 +189,39 @@ public final class Request {
         return sent;
     }
 
-    /** The other end of the connection: the client itself, or a proxy. {@code null} for a sibling's request. */
+    /** The other end of the connection: the client itself, or a proxy. {@code null} if it is unknown. */
     public InetAddress client() {
         return client;
+    }
+
+    /** The client whose share of the budgets pays for this request. Thread-safe. */
+    public Client chargedTo() {
+        return chargedTo;
+    }
+
+    /** Charges further work to the client behind a proxy, or to {@link Client#TRUSTED} for a back end. */
+    public void chargeTo(Client other) {
+        chargedTo = other;
+    }
+
+    /**
+     * Returns the address of the client for which a sibling or a gateway has forwarded a request.
+     *
+     * @throws ProblemException 400 if it is malformed
+     */
+    public static Optional<InetAddress> clientOf(ForwardedRead read) {
+        try {
+            return read.getClient().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(InetAddress.getByAddress(read.getClient().toByteArray()));
+        } catch (UnknownHostException e) {
+            throw ProblemException.field("client", "client: " + read.getClient().size() + " bytes (expected: 4 or 16)");
+        }
+    }
+
+    /** Whether the caller is an operator, or a back end with the route's {@link Route#bulkScope}. */
+    boolean isFromBackEnd() {
+        return caller.trusted() || spec.route().bulkScope().filter(caller::has).isPresent();
     }
 
     /** The caller; anonymous until {@link Dispatcher.Identification} has run. */

@@ -1,5 +1,10 @@
 package dev.likewise.node.http.server;
 
+import dev.likewise.node.budget.Budget.Lease;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Resource;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -16,9 +21,12 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -33,6 +41,15 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
     private static final HeaderBlock CLOSE = HeaderBlock.of("Connection", "close");
     private static final HeaderBlock KEEP_ALIVE = HeaderBlock.of("Connection", "keep-alive");
+
+    /** Estimates of the objects behind a request, behind each of its headers, and behind an HTTP/2 stream. */
+    private static final int REQUEST_BYTES = 1_536;
+
+    private static final int HEADER_BYTES = 96;
+    private static final int STREAM_BYTES = 2_048;
+
+    /** The charge for a request covers a response of this size. */
+    private static final int SMALL_RESPONSE_BYTES = 1_024;
 
     private final Connection connection;
     private final HttpServer server;
@@ -88,6 +105,14 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         open.add(exchange);
         receiving = exchange;
         takesRequests = !exchange.last;
+        Optional<Rejection> rejection = exchange.headLease.grow(bytesOf(head));
+        if (rejection.isPresent() && isHttp2()) {
+            // A response would keep the stream's memory for as long as the client declines to read it.
+            finish();
+            context.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.REFUSED_STREAM));
+            return;
+        }
+        ProblemException.throwIfPresent(rejection);
         if (head.decoderResult().isFailure()) {
             throw head.decoderResult().cause() instanceof ProblemException problem ? problem : malformed("request");
         }
@@ -96,30 +121,44 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             throw new ProblemException(
                     ProblemType.EXPECTATION_FAILED, "Expect: not supported (expected: 100-continue)");
         }
+        exchange.expectsContinue = expect != null && HttpUtil.is100ContinueExpected(head);
         try {
             exchange.request = server.dispatcher().open(head, connection);
+            ProblemException.throwIfPresent(exchange.headLease.transferTo(exchange.request.chargedTo()));
         } catch (ProblemException problem) {
-            // A client that expects 100 may or may not send its body now, so the next request cannot be found.
-            // On a stream, an early answer costs no connection, and spares an overloaded node the body.
-            boolean sheddable =
-                    context.channel() instanceof Http2StreamChannel && problem.type() == ProblemType.OVERLOADED;
-            if (expect != null || sheddable) {
-                throw problem;
-            }
-            exchange.problem = problem;
+            exchange.reject(problem);
+            return;
         }
-        exchange.body = exchange.owner().dispatcher().newBody(exchange.request);
-        if (exchange.request != null) {
-            exchange.body.requireRoom(HttpUtil.getContentLength(head, 0L));
+        exchange.body = new Body(
+                exchange.request,
+                HttpUtil.getContentLength(head, 0L),
+                exchange.owner().limits(),
+                server.budgets().of(Resource.BODY_BYTES));
+        exchange.owner().dispatcher().identify(exchange.request, exchange.new Authentication(), exchange::identified);
+    }
+
+    private long bytesOf(HttpRequest head) {
+        long bytes = REQUEST_BYTES
+                + (isHttp2() ? STREAM_BYTES : 0)
+                + (long) head.uri().length();
+        for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
+            var header = headers.next();
+            bytes += HEADER_BYTES
+                    + header.getKey().length()
+                    + (long) header.getValue().length();
         }
-        exchange.expectsContinue = expect != null && HttpUtil.is100ContinueExpected(head);
+        return bytes;
+    }
+
+    private boolean isHttp2() {
+        return context.channel() instanceof Http2StreamChannel;
     }
 
     private void readBody(HttpContent content) {
         if (content.decoderResult().isFailure()) {
             throw malformed("body");
         }
-        receiving.body.add(content.content());
+        receiving.add(content.content());
         if (content instanceof LastHttpContent) {
             receiving = null;
         }
@@ -159,7 +198,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             advancing = false;
         }
         // The 100 must stand directly before the answer that it belongs to.
-        if (receiving != null && receiving.expectsContinue && receiving == open.peek()) {
+        if (receiving != null && receiving.expectsContinue && receiving.admitted && receiving == open.peek()) {
             receiving.expectsContinue = false;
             send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
         }
@@ -180,6 +219,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         for (Exchange exchange : open) {
             if (!exchange.started) {
                 boolean due = exchange != receiving
+                        && exchange.admitted
                         && (exchange.isSafe() || !othersRun)
                         && context.channel().isWritable();
                 if (due) {
@@ -207,10 +247,15 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         boolean ending = draining || connection.isEnding();
         if (response.socket() != null) {
             finish();
+            releaseOnClose(exchange);
             send(response.whole(headers, false));
             Http1.upgrade(context.pipeline(), connection, response.socket());
         } else if (response.streamed() != null && withBody) {
             finish();
+            releaseOnClose(exchange);
+            if (!isHttp2()) {
+                connection.dedicateTo(exchange.chargedTo());
+            }
             CLOSE.addTo(headers);
             context.write(response.head(headers, !http10), context.voidPromise());
             stream = new StreamOutput(response.streamed());
@@ -226,8 +271,24 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             } else if (http10) {
                 KEEP_ALIVE.addTo(headers);
             }
-            send(response.whole(headers, withBody));
+            sendWhole(exchange, response.whole(headers, withBody));
         }
+    }
+
+    private void sendWhole(Exchange exchange, HttpObject response) {
+        if (isHttp2()) {
+            releaseOnClose(exchange);
+            send(response);
+        } else if (exchange.response.bodyBytes() > SMALL_RESPONSE_BYTES) {
+            context.writeAndFlush(response).addListener(sent -> exchange.release());
+        } else {
+            exchange.release();
+            send(response);
+        }
+    }
+
+    private void releaseOnClose(Exchange exchange) {
+        context.channel().closeFuture().addListener(closed -> exchange.release());
     }
 
     private void send(HttpObject message) {
@@ -240,8 +301,9 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         receiving = null;
         for (Exchange exchange : open) {
             exchange.dropped = true;
-            if (!exchange.started) {
-                exchange.releaseBody();
+            // A running request stays charged, or resetting streams would start unlimited work.
+            if (!exchange.started || exchange.response != null) {
+                exchange.release();
             }
         }
         open.clear();
@@ -288,12 +350,24 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     /** One request and its answer. */
     private final class Exchange implements Responder {
         private final HttpRequest head;
-
-        /** {@code null} if the request reaches no route. Then {@link #problem} says why. */
+        private final Lease headLease =
+                server.budgets().of(Resource.REQUEST_BYTES).lease(connection.chargedTo());
+        private final Lease responseLease =
+                server.budgets().of(Resource.RESPONSE_BYTES).lease(connection.chargedTo());
+        /** {@code null} if the request reaches no route. */
         private Request request;
 
+        /** Why the request was rejected before its body had arrived, or {@code null}. */
         private ProblemException problem;
+
+        /** {@code null} if the request was rejected. */
         private Body body;
+
+        private long skippedBytes;
+
+        /** Whether the caller is identified or the request is rejected, so that only the body is missing. */
+        private boolean admitted;
+
         private Response response;
         private boolean expectsContinue;
         private boolean started;
@@ -313,17 +387,82 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         }
 
         boolean isSafe() {
-            return request == null || request.isSafe();
+            return problem != null || request == null || request.isSafe();
+        }
+
+        void add(ByteBuf part) {
+            if (body != null) {
+                body.add(part);
+                return;
+            }
+            skippedBytes += part.readableBytes();
+            if (skippedBytes > server.limits().bodyBytesMax()) {
+                // Ending the connection is cheaper than reading on.
+                throw problem;
+            }
+        }
+
+        void identified() {
+            if (dropped || started) {
+                return;
+            }
+            admitted = true;
+            try {
+                body.admit();
+            } catch (ProblemException tooLarge) {
+                if (this == receiving) {
+                    refuseEarly(tooLarge);
+                } else {
+                    reject(tooLarge);
+                }
+            }
+            advance();
+        }
+
+        /** Rejects the request. Usually its body is skipped first, so that the connection remains usable. */
+        void reject(ProblemException why) {
+            // A client that expects 100 may or may not send its body now, so the next request cannot be found.
+            // On a stream, an early response costs no connection, and spares an overloaded node the body.
+            boolean early = head.headers().contains(HttpHeaderNames.EXPECT)
+                    || (isHttp2() && why.type() == ProblemType.OVERLOADED);
+            if (early && this == receiving) {
+                refuseEarly(why);
+                return;
+            }
+            problem = why;
+            admitted = true;
+            releaseBody();
+        }
+
+        /** Waits for the identification of the caller. */
+        final class Authentication implements Awaiting {
+            @Override
+            public Executor executor() {
+                return context.executor();
+            }
+
+            @Override
+            public Client chargedTo() {
+                return request.chargedTo();
+            }
+
+            @Override
+            public void refuse(ProblemException why) {
+                if (!dropped && !started) {
+                    reject(why);
+                    advance();
+                }
+            }
         }
 
         void start() {
             started = true;
-            if (request == null) {
+            if (problem != null) {
                 refuse(problem);
             } else if (request.isSafe()) {
                 owner().dispatcher().run(request, body, this);
             } else {
-                context.executor().execute(this::runIfWanted);
+                context.executor().execute(() -> connection.runMetered(this::runIfWanted));
             }
         }
 
@@ -333,7 +472,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
          */
         private void runIfWanted() {
             if (dropped || !context.channel().isActive()) {
-                releaseBody();
+                release();
             } else if (connection.isGivenUp()) {
                 refuse(new ProblemException(
                         ProblemType.OVERLOADED, "the client gave up before the node came to this request"));
@@ -342,10 +481,18 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
-        void releaseBody() {
+        private void releaseBody() {
             if (body != null) {
                 body.release();
+                body = null;
             }
+        }
+
+        /** Returns everything to the budgets. May be called again. */
+        void release() {
+            releaseBody();
+            headLease.release();
+            responseLease.release();
         }
 
         @Override
@@ -354,17 +501,48 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void respond(Response answer) {
-            if (!context.executor().inEventLoop()) {
-                context.executor().execute(() -> respond(answer));
-            } else if (response != null) {
-                LOG.warn("A request was answered twice: {}, then {}", response.status(), answer.status());
+        public Client chargedTo() {
+            return request == null ? connection.chargedTo() : request.chargedTo();
+        }
+
+        /** Charges the response before it is queued for the event loop, because that queue has no limit. */
+        @Override
+        public void respond(Response wanted) {
+            Response affordable = wanted.bodyBytes() <= SMALL_RESPONSE_BYTES
+                    ? wanted
+                    : charge(wanted.bodyBytes()).map(this::unsent).orElse(wanted);
+            if (context.executor().inEventLoop()) {
+                deliver(affordable);
             } else {
-                response = answer;
-                releaseBody();
-                owner().dispatcher().answered(request, answer);
-                advance();
+                context.executor().execute(() -> deliver(affordable));
             }
+        }
+
+        private Optional<Rejection> charge(int bytes) {
+            responseLease.transferTo(chargedTo());
+            return chargedTo().isTrusted() ? responseLease.growIfNotExhausted(bytes) : responseLease.grow(bytes);
+        }
+
+        /** A 429 and most 503s promise that nothing has happened, which is not true after a write. */
+        private Response unsent(Rejection rejection) {
+            ProblemException why = ProblemException.of(rejection);
+            return (isSafe() ? why : new ProblemException(ProblemType.OUTCOME_UNKNOWN, why.getMessage()).retryAfter(1))
+                    .response();
+        }
+
+        private void deliver(Response given) {
+            if (response != null) {
+                LOG.warn("A request got two responses: {}, then {}", response.status(), given.status());
+                responseLease.release();
+                return;
+            }
+            response = given;
+            releaseBody();
+            owner().dispatcher().answered(request, given);
+            if (dropped) {
+                release();
+            }
+            advance();
         }
     }
 

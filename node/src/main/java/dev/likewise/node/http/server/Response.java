@@ -23,6 +23,7 @@ import java.util.List;
  */
 public final class Response {
     private static final byte[] NO_BODY = new byte[0];
+    private static final int SPARE_BYTES_MAX = 16 << 10;
     private static final HeaderBlock JSON = HeaderBlock.of("Content-Type", "application/json");
     private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
 
@@ -57,7 +58,9 @@ public final class Response {
 
     /** The same, from a writer that is not used any further. */
     public static Response of(HttpResponseStatus status, HeaderBlock fixed, JsonBytes body) {
-        return new Response(status, fixed, body.array(), body.length());
+        // The writer's spare capacity would count against the budget for responses.
+        boolean trim = body.array().length - body.length() > SPARE_BYTES_MAX;
+        return new Response(status, fixed, trim ? body.toBytes() : body.array(), body.length());
     }
 
     /** The answer that a user's home has sent. */
@@ -110,6 +113,11 @@ public final class Response {
 
     public HttpResponseStatus status() {
         return status;
+    }
+
+    /** The memory that the body takes, in bytes; 0 if it is streamed. */
+    public int bodyBytes() {
+        return body.length;
     }
 
     Response shed(HttpCounters.ShedReason reason) {

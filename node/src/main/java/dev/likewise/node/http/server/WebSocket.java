@@ -18,11 +18,13 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.Utf8FrameValidator;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
@@ -84,15 +86,21 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         void ended();
     }
 
+    /** The objects around each frame's bytes. */
+    private static final int FRAME_OVERHEAD_BYTES = 256;
+
+    private final Request request;
     private final Handler handler;
     private final Handshaker handshaker;
+    private Decoder decoder;
     private Connection connection;
     private ChannelHandlerContext context;
     private boolean wantsMessages = true;
     private boolean ended;
     private int unansweredPings;
 
-    private WebSocket(Handler handler, Handshaker handshaker) {
+    private WebSocket(Request request, Handler handler, Handshaker handshaker) {
+        this.request = request;
         this.handler = handler;
         this.handshaker = handshaker;
     }
@@ -143,7 +151,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
      */
     public static Response accept(Request request, Optional<String> protocol, Handler handler, int messageBytesMax) {
         Handshaker handshaker = new Handshaker(messageBytesMax);
-        Response response = Response.upgrade(new WebSocket(handler, handshaker));
+        Response response = Response.upgrade(new WebSocket(request, handler, handshaker));
         handshaker.answer(request).forEach(header -> response.with(header.getKey(), header.getValue()));
         protocol.ifPresent(name -> response.with("Sec-WebSocket-Protocol", name));
         return response;
@@ -151,7 +159,9 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
 
     void open(ChannelPipeline pipeline, Connection upgraded) {
         connection = upgraded;
-        handshaker.addCodecTo(pipeline);
+        connection.dedicateTo(request.chargedTo());
+        decoder = new Decoder(handshaker.decoderConfig());
+        handshaker.addCodecTo(pipeline, decoder);
         context = pipeline.addLast(new FlowControlHandler(), this).context(this);
         try {
             handler.opened(this);
@@ -171,6 +181,7 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
         unansweredPings = 0;
+        decoder.delivered();
         if (frame instanceof CloseWebSocketFrame) {
             close(WebSocketCloseStatus.NORMAL_CLOSURE, "");
             ctx.close();
@@ -295,6 +306,62 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         }
     }
 
+    /** Netty's decoder, which also reports the memory of the messages that are incomplete or wait for the handler. */
+    private final class Decoder extends WebSocket13FrameDecoder {
+        private long fragmentBytes;
+        private long waitingBytes;
+        private int waitingMessages;
+
+        Decoder(WebSocketDecoderConfig config) {
+            super(config);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
+            super.channelRead(ctx, bytes);
+            report();
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws Exception {
+            int known = out.size();
+            super.decode(ctx, in, out);
+            for (int i = known; i < out.size(); i++) {
+                count((WebSocketFrame) out.get(i));
+            }
+        }
+
+        private void count(WebSocketFrame frame) {
+            long bytes = FRAME_OVERHEAD_BYTES + (long) frame.content().readableBytes();
+            if (!frame.isFinalFragment()) {
+                fragmentBytes += bytes;
+                return;
+            }
+            waitingMessages++;
+            waitingBytes += bytes;
+            if (frame instanceof ContinuationWebSocketFrame) {
+                waitingBytes += fragmentBytes;
+                fragmentBytes = 0;
+            }
+        }
+
+        void delivered() {
+            if (--waitingMessages == 0) {
+                waitingBytes = 0;
+                report();
+            }
+        }
+
+        private void report() {
+            // An operator's socket is a gateway's link, which must not end because of one large message.
+            if (!request.caller().trusted()) {
+                int undecoded =
+                        actualReadableBytes() == 0 ? 0 : internalBuffer().capacity();
+                connection.holdsInput(fragmentBytes + waitingBytes + undecoded);
+            }
+        }
+    }
+
     /** Netty's handshake in two steps, because the 101 has to wait for the answers to earlier requests. */
     private static final class Handshaker extends WebSocketServerHandshaker13 {
         Handshaker(int messageBytesMax) {
@@ -323,9 +390,9 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
             return answer.headers().set("Connection", "Upgrade");
         }
 
-        void addCodecTo(ChannelPipeline pipeline) {
+        void addCodecTo(ChannelPipeline pipeline, Decoder decoder) {
             pipeline.addLast(
-                    newWebsocketDecoder(),
+                    decoder,
                     newWebSocketEncoder(),
                     new Utf8FrameValidator(false),
                     new WebSocketFrameAggregator(maxFramePayloadLength()));

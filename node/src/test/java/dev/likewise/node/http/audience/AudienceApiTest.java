@@ -132,7 +132,7 @@ class AudienceApiTest {
 
         node.faults().orElseThrow().putDiskFault(DiskFault.NONE);
         eventually(() -> assertThat(app.call("GET", "/metrics", "").body())
-                .containsPattern("likewise_views_waiting_bytes 0\\b"));
+                .containsPattern("likewise_budget_used\\{resource=\"view_bytes\"} 0\\b"));
         assertThat(app.viewers("first")).isEqualTo(5);
         app.view("third", 0, 1);
     }

@@ -15,7 +15,9 @@ import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.api.Erasure;
-import dev.likewise.node.config.AudienceSettings;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.replication.replica.Input.Dated;
@@ -36,6 +38,7 @@ class StoredSketchesTest {
     private static Node us;
     private static Node eu;
 
+    private final Budget budget = new Budget(Resource.VIEW_BYTES, 1 << 20, 0);
     private String post;
 
     @BeforeAll
@@ -104,10 +107,10 @@ class StoredSketchesTest {
     @Test
     void theRoundAfterTheLastWriteLeavesOneSketch() throws Exception {
         try (WaitingViews views =
-                new WaitingViews(at(us), AudienceSettings.DEFAULT, new HttpCounters().views(), Clock.systemUTC())) {
+                new WaitingViews(at(us), 10_000, budget, new HttpCounters().views(), Clock.systemUTC())) {
             cut(eu, "us");
             add(eu, 0, 10);
-            views.add(List.of(new WaitingViews.View(post, "another")));
+            views.add(Client.TRUSTED, List.of(new WaitingViews.View(post, "another")));
             views.round();
             heal(eu, "us");
             everywhere(11, 2);
@@ -123,15 +126,16 @@ class StoredSketchesTest {
     void aRoundWritesMorePostsThanOneGroup() {
         HttpCounters.ViewCounters counters = new HttpCounters().views();
         List<String> posts = IntStream.range(0, 300).mapToObj(i -> post + i).toList();
-        try (WaitingViews views = new WaitingViews(at(us), AudienceSettings.DEFAULT, counters, Clock.systemUTC())) {
+        try (WaitingViews views = new WaitingViews(at(us), 10_000, budget, counters, Clock.systemUTC())) {
             views.add(
+                    Client.TRUSTED,
                     posts.stream().map(one -> new WaitingViews.View(one, "ann")).toList());
             views.round();
         }
 
         assertThat(posts)
                 .allSatisfy(one -> assertThat(at(us).union(one).estimate()).isEqualTo(1));
-        assertThat(counters.waitingBytes()).hasValue(0);
+        assertThat(budget.used()).isZero();
     }
 
     @Test

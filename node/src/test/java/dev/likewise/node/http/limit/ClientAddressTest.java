@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.node.config.AddressBlock;
 import dev.likewise.node.config.NodeConfig;
-import dev.likewise.node.http.limit.ClientAddress.Network;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -78,18 +77,5 @@ class ClientAddressTest {
         assertThat(blocks("::1", "10.0.0.0/8"))
                 .extracting(Object::toString)
                 .containsExactly("0:0:0:0:0:0:0:1", "10.0.0.0/8");
-    }
-
-    @Test
-    void aClientOfIpv6IsAsMuchAsItsNetwork() {
-        assertThat(network("2001:db8:1:2::1")).isEqualTo(network("2001:db8:1:2:ffff::9"));
-        assertThat(network("2001:db8:1:2::1")).isNotEqualTo(network("2001:db8:1:3::1"));
-        assertThat(network("203.0.113.5")).isNotEqualTo(network("203.0.113.6"));
-        assertThat(network("0.0.0.0")).isNotEqualTo(network("::1"));
-        assertThat(network("::ffff:203.0.113.5")).isEqualTo(network("203.0.113.5"));
-    }
-
-    private static Network network(String address) {
-        return Network.of(AddressBlock.address(address));
     }
 }

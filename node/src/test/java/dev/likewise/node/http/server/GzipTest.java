@@ -30,8 +30,16 @@ class GzipTest {
         return all.toByteArray();
     }
 
+    private static byte[] inflate(byte[] body, int max) {
+        return Gzip.inflate(body, size -> {
+            if (size > max) {
+                throw new ProblemException(ProblemType.CONTENT_TOO_LARGE, "more than " + max + " bytes when inflated");
+            }
+        });
+    }
+
     private static void assertRefused(byte[] body) {
-        assertThatThrownBy(() -> Gzip.inflate(body, MAX))
+        assertThatThrownBy(() -> inflate(body, MAX))
                 .isInstanceOf(ProblemException.class)
                 .hasMessage("body: not gzip, as Content-Encoding says");
     }
@@ -43,20 +51,20 @@ class GzipTest {
             byte[] plain = new byte[length];
             random.nextBytes(plain);
             Arrays.fill(plain, 0, length / 2, (byte) 'x');
-            assertThat(Gzip.inflate(packed(plain), MAX)).isEqualTo(plain);
+            assertThat(inflate(packed(plain), MAX)).isEqualTo(plain);
         }
     }
 
     @Test
     void membersAreJoinedHoweverManyThereAre() throws IOException {
         byte[] two = joined(packed("like".getBytes(US_ASCII)), packed("wise".getBytes(US_ASCII)));
-        assertThat(Gzip.inflate(two, MAX)).asString().isEqualTo("likewise");
+        assertThat(inflate(two, MAX)).asString().isEqualTo("likewise");
         byte[] empty = packed(new byte[0]);
         byte[] many = new byte[empty.length * 45_000];
         for (int at = 0; at < many.length; at += empty.length) {
             System.arraycopy(empty, 0, many, at, empty.length);
         }
-        assertThat(Gzip.inflate(many, MAX)).isEmpty();
+        assertThat(inflate(many, MAX)).isEmpty();
     }
 
     @Test
@@ -65,7 +73,7 @@ class GzipTest {
         byte[] deflated = Arrays.copyOfRange(plain, 10, plain.length);
         byte[] head = {0x1f, (byte) 0x8b, 8, 2 + 4 + 8 + 16, 1, 2, 3, 4, 0, 3};
         byte[] fields = {2, 0, 9, 9, 'n', 0, 'c', 'c', 0, 7, 7};
-        assertThat(Gzip.inflate(joined(head, fields, deflated), MAX)).asString().isEqualTo("like");
+        assertThat(inflate(joined(head, fields, deflated), MAX)).asString().isEqualTo("like");
         head[3] = 32;
         assertRefused(joined(head, deflated));
     }
@@ -95,12 +103,12 @@ class GzipTest {
                 mutant[random.nextInt(mutant.length)] = (byte) random.nextInt();
             }
             try {
-                assertThat(Gzip.inflate(mutant, 64)).hasSizeLessThanOrEqualTo(64);
+                assertThat(inflate(mutant, 64)).hasSizeLessThanOrEqualTo(64);
             } catch (ProblemException refused) {
                 assertThat(refused.type()).isIn(ProblemType.BAD_REQUEST, ProblemType.CONTENT_TOO_LARGE);
             }
         }
-        assertThatThrownBy(() -> Gzip.inflate(packed(new byte[MAX + 1]), MAX))
+        assertThatThrownBy(() -> inflate(packed(new byte[MAX + 1]), MAX))
                 .hasMessage("more than 1048576 bytes when inflated");
     }
 }

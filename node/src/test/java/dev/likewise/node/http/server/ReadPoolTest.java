@@ -3,6 +3,9 @@ package dev.likewise.node.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -16,6 +19,11 @@ class ReadPoolTest {
         }
 
         @Override
+        public Client chargedTo() {
+            return Client.TRUSTED;
+        }
+
+        @Override
         public void refuse(ProblemException problem) {
             throw new AssertionError(problem);
         }
@@ -25,7 +33,7 @@ class ReadPoolTest {
     void aReadForWhichThereIsNoRoomIsShedAsOne() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool = new ReadPool(1, 1)) {
+        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0))) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);
@@ -36,7 +44,7 @@ class ReadPoolTest {
             assertThatThrownBy(() -> pool.run(NOBODY, () -> {}))
                     .isInstanceOfSatisfying(ProblemException.class, problem -> {
                         assertThat(problem.type()).isEqualTo(ProblemType.OVERLOADED);
-                        assertThat(problem.shed()).isEqualTo(ShedReason.READS);
+                        assertThat(problem.shed()).isEqualTo(ShedReason.BUDGET);
                     });
             released.countDown();
         }

@@ -1,0 +1,213 @@
+package dev.likewise.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.budget.Resource;
+import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
+import dev.likewise.node.http.server.Limits;
+import dev.likewise.testkit.Slow;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A greedy address is rejected with a reason, another address is served meanwhile, and all charges are returned. */
+@Slow
+class AddressShareTest {
+    private static final String GREEDY = "127.0.0.2";
+    private static final String PROXY = "127.0.0.3";
+    private static final String LOOKUP = "/v1/likes:lookup";
+    private static final String JSON = "Content-Type: application/json";
+    private static final String NDJSON = "Content-Type: application/x-ndjson";
+    private static final String GZIP = "Content-Encoding: gzip";
+    private static final String POSTS =
+            IntStream.range(0, 200).mapToObj(i -> "p" + i).collect(Collectors.joining(","));
+    private static final int BUDGET_BYTES = 1 << 20;
+
+    private final RunningNode running = TestNodes.withTokens(
+            new RateSettings(Rate.OFF, Rate.OFF, List.of(AddressBlock.parse(PROXY)), 100),
+            new Limits(
+                    16 << 10,
+                    16 << 10,
+                    1 << 20,
+                    8 << 20,
+                    128,
+                    50,
+                    128,
+                    BUDGET_BYTES,
+                    4 * BUDGET_BYTES,
+                    BUDGET_BYTES,
+                    25));
+    private final List<Socket> sockets = new ArrayList<>();
+
+    @AfterEach
+    void allChargesAreReturned() throws IOException {
+        try (running) {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+            await().untilAsserted(() -> assertThat(running.http.budgets().usage())
+                    .allSatisfy(
+                            usage -> assertThat(usage.used()).as("%s", usage).isZero()));
+        }
+    }
+
+    private Socket from(String address) throws IOException {
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                running.http.httpAddress().getPort(),
+                InetAddress.getByName(address),
+                0);
+        sockets.add(socket);
+        return socket;
+    }
+
+    private RawClient honest() throws IOException {
+        return RawClient.over(from("127.0.0.1"));
+    }
+
+    private void awaitRejection(Resource resource) {
+        await().until(() -> running.http.budgets().of(resource).usage().rejectedByShare() > 0);
+    }
+
+    private static String bearer(String scopes) {
+        return "Authorization: Bearer " + TestTokens.forEver("ann", scopes);
+    }
+
+    private static RawClient.Answer post(RawClient client, String path, byte[] body, String... headers) {
+        List<String> all = new ArrayList<>(List.of(headers));
+        all.add("Content-Length: " + body.length);
+        return client.request("POST", path, all.toArray(String[]::new))
+                .send(body)
+                .answer();
+    }
+
+    private static byte[] gzippedBlanks(int length) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(" ".repeat(length).getBytes(StandardCharsets.US_ASCII));
+        }
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void forgedTokenIsRejectedBeforeTheBodyIsDecompressed() throws IOException {
+        // Decompressing this would produce a 400.
+        assertThat(post(honest(), "/v1/views", new byte[100], "Authorization: Bearer forged", NDJSON, GZIP)
+                        .status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void largeBodyNeedsTheScopeOfItsRoute() throws IOException {
+        RawClient.Answer inflated = post(honest(), "/v1/views", gzippedBlanks(200 << 10), bearer(""), NDJSON, GZIP);
+        RawClient.Answer announced = honest().request("POST", "/v1/views", bearer(""), NDJSON, "Content-Length: 200000")
+                .answer();
+
+        assertThat(List.of(inflated, announced)).allSatisfy(response -> {
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.body()).contains("131072 bytes, or the scope views:write");
+        });
+    }
+
+    @Test
+    void backEndHasNoShareButItsDecompressedBytesAreCharged() throws IOException {
+        String batch = "/v1/likes:batch";
+
+        assertThat(post(honest(), batch, gzippedBlanks(BUDGET_BYTES / 2), bearer("likes:batch"), NDJSON, GZIP)
+                        .status())
+                .isEqualTo(200);
+        RawClient.Answer tooMuch =
+                post(honest(), batch, gzippedBlanks(2 * BUDGET_BYTES), bearer("likes:batch"), NDJSON, GZIP);
+        assertThat(tooMuch.status()).isEqualTo(503);
+        assertThat(tooMuch.body()).contains("bodies-bytes-max");
+    }
+
+    @Test
+    void idleConnectionsLeaveRoomForOthersButAProxyHasNoShare() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            from(GREEDY);
+        }
+        await().until(() ->
+                running.http.budgets().of(Resource.CONNECTIONS).usage().rejectedByShare() >= 39);
+
+        assertThat(honest().request("GET", "/v1/ping").answer().status()).isEqualTo(204);
+        for (int i = 0; i < 30; i++) {
+            assertThat(RawClient.over(from(PROXY))
+                            .request("GET", "/v1/ping")
+                            .answer()
+                            .status())
+                    .isEqualTo(204);
+        }
+    }
+
+    @Test
+    void unfinishedBodiesLeaveRoomForOthers() throws IOException {
+        Http2Client greedy = Http2Client.over(from(GREEDY));
+        for (int i = 0; i < 64; i++) {
+            greedy.data(greedy.begin("POST", LOOKUP, "Content-Type", "application/json"), new byte[16 << 10], false);
+        }
+        awaitRejection(Resource.BODY_BYTES);
+
+        byte[] lookup = "{\"posts\":[\"p\"]}".getBytes(StandardCharsets.US_ASCII);
+        assertThat(post(honest(), LOOKUP, lookup, JSON).status()).isEqualTo(200);
+    }
+
+    @Test
+    void unreadResponsesLeaveRoomForOthers() throws IOException {
+        Http2Client greedy = Http2Client.over(from(GREEDY)).withWindow(0);
+        for (int i = 0; i < 8; i++) {
+            greedy.request("GET", "/openapi.yaml");
+        }
+        awaitRejection(Resource.RESPONSE_BYTES);
+
+        assertThat(running.used(Resource.RESPONSE_BYTES)).isLessThan(BUDGET_BYTES / 3);
+        assertThat(honest().request("GET", "/v1/likes?posts=" + POSTS).answer().status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void incompleteHeadsAreCharged() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            RawClient.over(from(GREEDY)).send("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(3_000));
+        }
+        awaitRejection(Resource.REQUEST_BYTES);
+
+        assertThat(honest().request("GET", "/v1/ping").answer().status()).isEqualTo(204);
+    }
+
+    @Test
+    void subscriptionsBehindAProxyAreChargedToEachClient() throws IOException {
+        String stream = "/v1/likes/stream?posts=" + POSTS;
+        String greedy = "X-Forwarded-For: 203.0.113.1";
+        assertThat(RawClient.over(from(PROXY))
+                        .request("GET", stream, greedy)
+                        .headAnswer()
+                        .status())
+                .isEqualTo(200);
+        await().until(() -> running.used(Resource.SUBSCRIPTIONS) == 200);
+
+        RawClient.Answer second =
+                RawClient.over(from(PROXY)).request("GET", stream, greedy).answer();
+
+        assertThat(second.status()).isEqualTo(429);
+        assertThat(second.body()).contains("its share of subscriptions");
+        assertThat(RawClient.over(from(PROXY))
+                        .request("GET", stream, "X-Forwarded-For: 203.0.113.2")
+                        .headAnswer()
+                        .status())
+                .isEqualTo(200);
+    }
+}

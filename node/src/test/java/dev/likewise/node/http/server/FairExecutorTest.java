@@ -1,0 +1,39 @@
+package dev.likewise.node.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class FairExecutorTest {
+    @Test
+    void taskWaitsForOneTaskOfAGreedyClientAndNotForAll() {
+        Client greedy = new Client(4, 1);
+        Budget queued = new Budget(Resource.QUEUED_READS, 20, 25);
+        List<String> order = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+
+        try (FairExecutor executor = new FairExecutor("test", 1, queued)) {
+            executor.offer(Client.TRUSTED, () -> {
+                started.complete(null);
+                resumed.join();
+            });
+            started.join();
+            for (int i = 0; i < 20; i++) {
+                executor.offer(greedy, () -> order.add("greedy"));
+            }
+            assertThat(executor.offer(new Client(4, 2), () -> order.add("modest")))
+                    .isEmpty();
+            resumed.complete(null);
+        }
+
+        assertThat(order).containsExactly("greedy", "modest", "greedy", "greedy", "greedy");
+        assertThat(queued.used()).isZero();
+    }
+}

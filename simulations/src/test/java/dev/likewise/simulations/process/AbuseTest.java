@@ -1,0 +1,229 @@
+package dev.likewise.simulations.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.http.auth.DevelopmentToken;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs every {@link Attack} at once, each from its own addresses, against processes with the smallest heap that we ship.
+ * Meanwhile, an honest client at another address must be served. {@code -Dabuse.addresses=N} multiplies the attackers.
+ */
+@Slow
+class AbuseTest {
+    private static final String HOST = "127.0.0.1";
+    private static final int ADDRESSES_PER_ATTACK = Integer.getInteger("abuse.addresses", 1);
+    private static final int ROUNDS_MAX = 30;
+    private static final int HONEST_REQUESTS = 600;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** The memory of the Helm chart's smallest pod. This variable overrides the JVM's command line. */
+    private static final List<String> SMALL = List.of(
+            "env",
+            "_JAVA_OPTIONS=-Xmx256m -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError"
+                    + " -Dio.netty.maxDirectMemory=" + (48 << 20));
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Attacker> attackers = new ArrayList<>();
+    private final CountDownLatch over = new CountDownLatch(1);
+    private final int redisPort = NodeProcess.freePort(HOST);
+    private HttpClient client = newClient();
+    private List<String> access;
+    private NodeProcess node;
+
+    @TempDir
+    Path home;
+
+    @BeforeEach
+    void configure() throws IOException {
+        access = List.of(
+                "--auth=jwt,visitor",
+                "--jwt-secret-file=" + Files.writeString(home.resolve("secret"), "s".repeat(32)),
+                "--visitor-key-file=" + Files.writeString(home.resolve("key"), "v".repeat(32)),
+                "--drain-notice=0ms");
+        // One address prepares all large comments, and one attacker's token stands for any number of visitors.
+        node = new NodeProcess(home, "us")
+                .with(access.toArray(String[]::new))
+                .with("--rate-comments=0", "--rate-comments-address=0", "--rate-views=0")
+                .under(SMALL.toArray(String[]::new));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        stopAttacks();
+        node.close();
+    }
+
+    @Test
+    void nodeServesAnHonestClientDuringAllAttacks() throws Exception {
+        node.with("--redis=" + HOST + ":" + redisPort).start(List.of());
+        node.awaitReady();
+
+        attack(node.url(), node.adminUrl(), node::requireAlive);
+
+        assertThat(send("GET", node.adminUrl() + "/v1/admin/health", "", "").body()).contains("LikewiseAddressOverShare");
+        assertThat(node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
+    }
+
+    @Test
+    void gatewayServesAnHonestClientDuringAllAttacks() throws Exception {
+        String http = HOST + ":" + NodeProcess.freePort(HOST);
+        String admin = HOST + ":" + NodeProcess.freePort(HOST);
+        List<String> command = new ArrayList<>(List.of("gateway", "--region=us", "--http=" + http, "--admin=" + admin));
+        command.addAll(List.of("--redis=" + HOST + ":" + redisPort, "--cell-url=main=" + node.adminUrl()));
+        command.addAll(access);
+        node.start(List.of());
+        try (Child gateway = Child.run(home.resolve("gateway.log"), SMALL, command)) {
+            gateway.awaitLine("ready", 1);
+
+            attack("http://" + http, "http://" + admin, () -> {
+                gateway.requireAlive();
+                node.requireAlive();
+            });
+
+            assertThat(gateway.printed() + node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
+        }
+    }
+
+    private void attack(String url, String adminUrl, Runnable requireAlive) throws Exception {
+        await().atMost(TIMEOUT.multipliedBy(6)).until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
+        addLargeComments(url);
+        AtomicInteger completeRounds = new AtomicInteger();
+        List<Future<?>> running = startAttacks(URI.create(url), completeRounds);
+
+        List<String> failures = new ArrayList<>();
+        long slowestNanos = 0;
+        for (int i = 0; i < HONEST_REQUESTS; i++) {
+            if (i % 30 == 0) {
+                // New connections must be accepted too.
+                client = newClient();
+            }
+            long start = System.nanoTime();
+            honestRequest(url, i).ifPresent(failures::add);
+            slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
+            requireAlive.run();
+            // About 50 requests a second, which is within the rate limits.
+            over.await(20, TimeUnit.MILLISECONDS);
+        }
+        String metrics = send("GET", adminUrl + "/metrics", "", "").body();
+        stopAttacks();
+        for (Future<?> attack : running) {
+            attack.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+        System.out.printf("%d rounds of attacks; %d failures; slowest response %d ms%n", completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+        metrics.lines().filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used")).forEach(System.out::println);
+
+        assertThat(failures).hasSizeLessThanOrEqualTo(HONEST_REQUESTS / 100);
+        // Otherwise the attacks would have been too weak to prove anything.
+        for (String resource : List.of("connections", "request_bytes", "body_bytes", "response_bytes", "subscriptions")) {
+            assertThat(metrics).containsPattern("rejections_total\\{cause=\"share\",resource=\"" + resource + "\"} [1-9]");
+        }
+        await().atMost(TIMEOUT.multipliedBy(6)).untilAsserted(() -> assertThat(send("GET", adminUrl + "/metrics", "", "").body().lines())
+                .filteredOn(line -> line.startsWith("likewise_budget_used") && !line.matches(".*\"(connections|view_bytes)\".*"))
+                .isNotEmpty()
+                .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
+    }
+
+    private void addLargeComments(String url) throws Exception {
+        String quotes = "{\"text\":\"" + "\\\"".repeat(10_000) + "\"}";
+        for (int i = 0; i < 3 * Attack.LARGE_POSTS; i++) {
+            String post = "large-" + (i < 2 * Attack.LARGE_POSTS ? i / 2 : 0);
+            HttpResponse<String> response = send("POST", url + "/v1/posts/" + post + "/comments", "author-" + i, quotes);
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+        }
+    }
+
+    private List<Future<?>> startAttacks(URI url, AtomicInteger completeRounds) throws IOException {
+        List<Future<?>> running = new ArrayList<>();
+        for (Attack attack : Attack.values()) {
+            for (int i = 0; i < ADDRESSES_PER_ATTACK; i++) {
+                String address = "127.66." + attackers.size() + ".1";
+                Attacker attacker = new Attacker(
+                        address, new InetSocketAddress(HOST, url.getPort()), new InetSocketAddress(HOST, redisPort), token(address));
+                attackers.add(attacker);
+                running.add(threads.submit(() -> {
+                    for (int round = 0; round < ROUNDS_MAX && over.getCount() > 0; round++) {
+                        try (attacker) {
+                            attack.run(attacker);
+                            completeRounds.incrementAndGet();
+                            over.await(3, TimeUnit.SECONDS);
+                        } catch (InterruptedException stopped) {
+                            break;
+                        }
+                    }
+                    return null;
+                }));
+            }
+        }
+        return running;
+    }
+
+    private void stopAttacks() throws IOException {
+        over.countDown();
+        threads.shutdownNow();
+        for (Attacker attacker : attackers) {
+            attacker.close();
+        }
+    }
+
+    /** Returns why the request has failed. */
+    private Optional<String> honestRequest(String url, int number) throws InterruptedException {
+        String user = "honest-" + number / 3;
+        String post = "post-" + number / 3 % 10;
+        try {
+            HttpResponse<String> response = switch (number % 3) {
+                case 0 -> send("POST", url + "/v1/posts/" + post + "/likes", user, "");
+                case 1 -> send("GET", url + "/v1/posts/" + post + "/likes", user, "");
+                default -> send("GET", url + "/v1/likes?with=comments&posts=large-1," + post, user, "");
+            };
+            return response.statusCode() < 300 ? Optional.empty() : Optional.of(response.body());
+        } catch (IOException e) {
+            return Optional.of(e.toString());
+        }
+    }
+
+    private HttpResponse<String> send(String method, String url, String user, String json) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
+                .timeout(TIMEOUT)
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .header("Content-Type", "application/json");
+        if (!user.isEmpty()) {
+            request.header("Authorization", "Bearer " + token(user));
+        }
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static HttpClient newClient() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    private String token(String user) throws IOException {
+        return new DevelopmentToken(user, List.of(), Optional.empty(), Optional.empty(), Instant.now(), Duration.ofHours(1))
+                .signed(home.resolve("secret"));
+    }
+}

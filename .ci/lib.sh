@@ -106,13 +106,6 @@ print_logs_of_failed_tests() {
     done
 }
 
-# work_on_a_copy: changes to a copy of the sources, for a build that must not replace the classes of the checkout.
-work_on_a_copy() {
-    mkdir "$scratch/sources"
-    tar -c --exclude=.git --exclude=target . | tar -x -C "$scratch/sources"
-    cd "$scratch/sources"
-}
-
 # start_node ADDRESS SETTING…: starts a single node on a loopback address, with the default ports, until the script ends.
 start_node() {
     local address=$1 attempts=0
@@ -130,6 +123,40 @@ start_node() {
         fi
         sleep 0.5
     done
+}
+
+# child_options: prints a system property that halves the CPU time with which tests start a node, which they do about a
+# hundred times. The nodes then run from the built jars, with an archive of parsed classes (AppCDS).
+child_options() {
+    local jar=$root/simulations/target/likewise-simulations.jar archive=$root/target/child.jsa trainee
+    # Builds the jars if they are stale.
+    ./likewise sim --help >/dev/null
+    if [ "$jar" -nt "$archive" ]; then
+        mkdir -p target
+        mkfifo "$scratch/trainee"
+        java "$short_lived_jvm" "-XX:ArchiveClassesAtExit=$archive" -Xlog:disable -cp "$jar" dev.likewise.cli.Main node \
+            --json --cluster ci --region us --name us-1 --found --data "$scratch/trainee-data" \
+            --http 127.0.0.1:0 --admin 127.0.0.1:0 --gossip 127.0.0.1:0 >"$scratch/trainee" 2>"$scratch/trainee.log" &
+        trainee=$!
+        read -r -t 300 <"$scratch/trainee" || cat "$scratch/trainee.log" >&2
+        kill "$trainee"
+        wait "$trainee" || true
+    fi
+    printf '"%s"\n' "-XX:SharedArchiveFile=$archive" "-Djava.library.path=$root/cli/target/native" -cp "$jar" \
+        >"$scratch/child.options"
+    echo "-Dlikewise.child.options=$scratch/child.options"
+}
+
+# use_newest_java: switches to the newest LTS release of Java. Fails if it is not installed.
+use_newest_java() {
+    local home
+    for home in ${JAVA_25_HOME:+"$JAVA_25_HOME"} /usr/lib/jvm/*25*; do
+        if [ -x "$home/bin/javac" ]; then
+            export JAVA_HOME=$home
+            return
+        fi
+    done
+    return 1
 }
 
 # start_docker: uses a running container engine, or starts one until the script ends.

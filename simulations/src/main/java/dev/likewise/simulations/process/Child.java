@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -31,7 +32,8 @@ public final class Child implements AutoCloseable {
     }
 
     /**
-     * Starts a {@code likewise} command from this class path.
+     * Starts a {@code likewise} command from this class path. The system property {@code likewise.child.options} may name
+     * a file with further JVM options, which override the defaults.
      *
      * @param wrapper a command prefix that execs the rest, such as {@code env}; may be empty
      */
@@ -44,9 +46,11 @@ public final class Child implements AutoCloseable {
                 // Several young JVMs share few processors. Their optimising compilers would starve a node that starts.
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
+                "-Djava.library.path=" + System.getProperty("java.library.path"),
                 "-cp",
-                System.getProperty("java.class.path"),
-                "dev.likewise.cli.Main"));
+                System.getProperty("java.class.path")));
+        Optional.ofNullable(System.getProperty("likewise.child.options")).ifPresent(file -> command.add("@" + file));
+        command.add("dev.likewise.cli.Main");
         command.addAll(arguments);
         return start(printed, command);
     }

@@ -449,10 +449,11 @@ class Live {
     this.#opening = true;
     this.#wantedAt ??= this.#o.now();
     try {
-      const address = await this.#hooks.address();
+      const { url, protocols, token } = await this.#hooks.address();
       if (this.#closed) return;
-      const socket = new this.#o.WebSocket(...address);
+      const socket = new this.#o.WebSocket(url, protocols);
       // A dropped socket may still deliver events.
+      socket.onopen = () => socket === this.#socket && token && this.#send({ type: 'auth', token });
       socket.onmessage = ({ data }) => {
         if (socket !== this.#socket) return;
         this.#take(parsed(data));
@@ -481,12 +482,13 @@ class Live {
 
   #take(frame) {
     if (frame.type === 'hello') {
-      if (this.#missed || this.#o.now() - this.#wantedAt > LATE) this.#hooks.missed();
-      this.#missed = false;
       this.#silentMs = SILENT_BEATS * asLimit(frame.beat_ms, Infinity);
-      this.#greetedAt = this.#o.now();
       this.#max = asLimit(frame.posts_max, 0);
       this.#bytesMax = asLimit(frame.message_bytes_max, SAID_BYTES);
+      if (this.#greetedAt !== null) return; // a node that does not require tokens sends hello before and after auth
+      if (this.#missed || this.#o.now() - this.#wantedAt > LATE) this.#hooks.missed();
+      this.#missed = false;
+      this.#greetedAt = this.#o.now();
       const session = this.#hooks.session();
       if (session) this.#send({ type: 'session', session });
       this.#say();
@@ -1360,17 +1362,15 @@ export class Likewise {
     return headers;
   }
 
-  /** Sockets have no headers in a browser: a token goes among the subprotocols, a user into the query. */
+  /** Sockets have no headers in a browser: a token goes into the first message, a user into the query. */
   async #socketAddress() {
     const { user } = this.#o;
     if (this.#token === undefined) await this.#renew();
-    const bearer = this.#token || this.#visitor.token;
+    const token = this.#token || this.#visitor.token;
     const url = `${this.region.replace(/^http/, 'ws')}/v1/live`;
     this.#watchesAnonymously = !this.#isSomebody();
-    if (this.#watchesAnonymously) return [url, ['likewise.v1', 'likewise.anonymous']];
-    if (!bearer) return [`${url}?user=${encodeURIComponent(user)}`, ['likewise.v1']];
-    const encoded = btoa(bearer).replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
-    return [url, ['likewise.v1', `likewise.bearer.${encoded}`]];
+    if (this.#watchesAnonymously) return { url, protocols: ['likewise.v1', 'likewise.anonymous'] };
+    return { url: token ? url : `${url}?user=${encodeURIComponent(user)}`, protocols: ['likewise.v1'], token };
   }
 }
 

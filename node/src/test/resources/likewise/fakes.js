@@ -148,6 +148,12 @@ export function sockets() {
       this.sent.push(JSON.parse(text));
     }
 
+    /** Completes the handshake, and returns the token that the client sent in response, if any. */
+    open() {
+      this.onopen();
+      return this.sent.find(({ type }) => type === 'auth')?.token;
+    }
+
     say(frame) {
       this.onmessage({ data: JSON.stringify(frame) });
     }

@@ -19,6 +19,7 @@ async function greeted(options) {
   const all = following(options);
   all.client.focus('p');
   await all.clock.advance(100);
+  all.opened[0].open();
   all.opened[0].say(hello);
   return all;
 }
@@ -43,12 +44,20 @@ export const tests = {
     equal(opened[0].sent, []);
   },
 
-  async aTokenGoesAmongTheSubprotocols() {
-    const { opened } = await greeted({ token: 'a.b>c?~' });
-    const [first, second] = opened[0].protocols;
-    equal([first, opened[0].url], ['likewise.v1', 'ws://us.test/v1/live'], 'no user where a token says who');
-    ok(/^likewise\.bearer\.[A-Za-z0-9_-]+$/.test(second), `base64url: ${second}`);
-    equal(atob(second.slice('likewise.bearer.'.length).replace(/-/g, '+').replace(/_/g, '/')), 'a.b>c?~', 'token');
+  async tokenIsSentInTheFirstFrameAndNotInTheHandshake() {
+    const { opened } = await greeted({ token: 'a.b.c' });
+    equal([opened[0].url, opened[0].protocols], ['ws://us.test/v1/live', ['likewise.v1']]);
+    equal(opened[0].sent, [{ type: 'auth', token: 'a.b.c' }, { type: 'subscribe', posts: ['p'], on: 'count' }]);
+  },
+
+  async secondHelloCausesNoFurtherRead() {
+    const { clock, net, opened } = await greeted({ token: 'a.b.c' });
+    opened[0].say(count('p', 7));
+    await clock.advance(10_000);
+    net.requests.length = 0;
+    opened[0].say(hello);
+    await clock.advance(1_000);
+    equal(net.requests.length, 0, 'requests');
   },
 
   async whatGoesOutOfFocusIsFollowedNoMore() {
@@ -420,7 +429,7 @@ export const tests = {
     token = 't1';
     client.like('p');
     await clock.advance(1_000);
-    equal([opened[0].closed, opened.at(-1).protocols[1]], [true, 'likewise.bearer.dDE']);
+    equal([opened[0].closed, opened.at(-1).open()], [true, 't1']);
   },
 
   async whoSignsInElsewhereAndComesBackGetsAnotherSocket() {
@@ -431,7 +440,8 @@ export const tests = {
     token = 't1';
     document.dispatchEvent(new Event('visibilitychange'));
     await clock.advance(1_000);
-    equal(opened.map(({ protocols }) => protocols[1]), ['likewise.anonymous', 'likewise.bearer.dDE']);
+    equal(opened.map(({ protocols }) => protocols.at(-1)), ['likewise.anonymous', 'likewise.v1']);
+    equal(opened.map((socket) => socket.open() ?? null), [null, 't1']);
   },
 
   async anotherRegionMeansAnotherSocket() {
@@ -448,11 +458,10 @@ export const tests = {
   async aTokenThatTheSocketRefusesIsFetchedAgain() {
     let fetched = 0;
     const { clock, opened } = await greeted({ token: async () => `t${(fetched += 1)}` });
-    const first = opened[0].protocols[1];
     opened[0].close(4401);
     await clock.advance(1_000);
     equal(opened.length, 2, 'sockets');
-    ok(opened[1].protocols[1] !== first, 'another token');
+    equal([opened[0].sent[0].token, opened[1].open()], ['t1', 't2']);
   },
 
   async whatTheNodeSaysOfTheOwnLikeIsLookedAt() {

@@ -234,7 +234,7 @@ export const tests = {
     equal(opened.length, 1, 'sockets of a reader whom the node refuses');
     client.like('p');
     await clock.advance(100);
-    equal(opened.at(-1).protocols, ['likewise.v1', `likewise.bearer.${btoa('v1').replace(/=/g, '')}`]);
+    equal([opened.at(-1).protocols, opened.at(-1).open()], [['likewise.v1'], 'v1']);
   },
 
   async anAccountAdoptsTheVisitorOnceAlsoOnAPageWithoutHearts() {

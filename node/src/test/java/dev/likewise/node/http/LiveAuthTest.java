@@ -22,22 +22,19 @@ class LiveAuthTest {
         running.close();
     }
 
-    private static String subprotocol(String token) {
-        return "likewise.bearer."
-                + Base64.getUrlEncoder().withoutPadding().encodeToString(token.getBytes(StandardCharsets.US_ASCII));
-    }
-
     private static String auth(String token) {
         return "{\"type\":\"auth\",\"token\":\"" + token + "\"}";
     }
 
-    private SocketClient bySubprotocol(String token) {
-        return SocketClient.to(running, "", "likewise.v1", subprotocol(token));
+    private SocketClient authenticated(String token) {
+        return SocketClient.to(running, "", "likewise.v1").send(auth(token));
     }
 
     @Test
-    void aTokenMayComeAsASubprotocol() {
-        try (SocketClient client = bySubprotocol(TestTokens.forEver("u1", ""))) {
+    void largeTokenIsAcceptedInTheFirstFrame() {
+        String token = TestTokens.forEver("u1", "s".repeat(5_500));
+        assertThat(token).hasSizeGreaterThan(7 << 10);
+        try (SocketClient client = authenticated(token)) {
             assertThat(client.protocol()).isEqualTo("likewise.v1");
             JsonNode hello = client.next("hello");
             assertThat(hello.get("user").asText()).isEqualTo("u1");
@@ -49,7 +46,7 @@ class LiveAuthTest {
 
     @Test
     void aGatewayMayWatchMore() {
-        try (SocketClient client = bySubprotocol(TestTokens.forEver("edge", "live:gateway"))) {
+        try (SocketClient client = authenticated(TestTokens.forEver("edge", "live:gateway"))) {
             assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(8);
         }
     }
@@ -99,32 +96,31 @@ class LiveAuthTest {
         try (SocketClient client = SocketClient.to(running, "").send(auth("no.token.atall"))) {
             assertThat(client.closeCode()).isEqualTo(4401);
         }
-        assertThat(handshake("Sec-WebSocket-Protocol: likewise.v1, " + subprotocol("no.token.atall"))
-                        .status())
-                .isEqualTo(401);
-        assertThat(handshake("Sec-WebSocket-Protocol: likewise.bearer.*").status())
-                .isEqualTo(401);
+        assertThat(handshake("Authorization: Bearer no.token.atall").status()).isEqualTo(401);
     }
 
     @Test
-    void aTokenIsGivenOnce() {
-        String token = TestTokens.forEver("u1", "");
-        assertThat(handshake("Authorization: Bearer " + token, "Sec-WebSocket-Protocol: " + subprotocol(token))
-                        .status())
-                .isEqualTo(401);
+    void tokenInASubprotocolDoesNotAuthenticate() {
+        byte[] token = TestTokens.forEver("u1", "").getBytes(StandardCharsets.US_ASCII);
+        String offered = "likewise.bearer." + Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+        try (SocketClient client = SocketClient.to(running, "?user=u1", "likewise.v1", offered)) {
+            assertThat(client.tap("like", "p", "k1").closeCode()).isEqualTo(4401);
+            assertThat(client.isSilent()).isTrue();
+        }
     }
 
     @Test
-    void aTokenIsNoSubprotocolThatIsSpoken() {
-        try (SocketClient client = SocketClient.to(running, "", subprotocol(TestTokens.forEver("u1", "")))) {
-            assertThat(client.protocol()).isEmpty();
-            client.next("hello");
+    void visitorTokenInTheFirstFrameIdentifiesTheSocketUnderAuthNone() {
+        try (RunningNode dev = TestNodes.withVisitors();
+                SocketClient client = SocketClient.to(dev, "", "likewise.v1")) {
+            client.send(auth(VisitorCases.TOKEN)).tap("like", "p", "k1");
+            assertThat(client.until("ack").get("user").asText()).startsWith("~visitor:");
         }
     }
 
     @Test
     void aFreshTokenIsOfTheSameUser() {
-        try (SocketClient client = bySubprotocol(TestTokens.forEver("u1", ""))) {
+        try (SocketClient client = authenticated(TestTokens.forEver("u1", ""))) {
             client.next("hello");
             client.send(auth(TestTokens.forEver("u1", "live:gateway")));
             assertThat(client.next("hello").get("posts_max").asInt()).isEqualTo(8);
@@ -136,7 +132,7 @@ class LiveAuthTest {
     @Test
     void aTokenThatExpiresEndsSocketsAndStreams() {
         String token = TestTokens.expiring("u1", System.currentTimeMillis() / 1_000 + 2);
-        try (SocketClient client = bySubprotocol(token);
+        try (SocketClient client = authenticated(token);
                 EventWatcher watcher = EventWatcher.Version.HTTP_1_1.watch(
                         running.http.httpAddress(), "/v1/posts/p/likes/stream", "Authorization", "Bearer " + token)) {
             client.subscribe("p").next("hello");
@@ -149,7 +145,7 @@ class LiveAuthTest {
     @Test
     void aMessageBehindTheEndOfATokenEndsTheSocketAtOnce() {
         long end = System.currentTimeMillis() / 1_000 + 2;
-        try (SocketClient client = bySubprotocol(TestTokens.expiring("u1", end))) {
+        try (SocketClient client = authenticated(TestTokens.expiring("u1", end))) {
             client.next("hello");
             await().until(() -> System.currentTimeMillis() / 1_000 > end);
             long sent = System.nanoTime();

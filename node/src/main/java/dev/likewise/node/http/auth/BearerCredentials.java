@@ -12,13 +12,10 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +36,6 @@ public final class BearerCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(BearerCredentials.class);
 
     private static final String SCHEME = "Bearer ";
-
-    private static final String SUBPROTOCOL = "likewise.bearer.";
 
     private static final String CHALLENGE = "WWW-Authenticate";
     private static final int RETRY_SECONDS = 1;
@@ -178,42 +173,19 @@ public final class BearerCredentials implements Credentials {
     }
 
     /**
-     * The token of a request; {@code null} if it has none. It is in {@code Authorization}, or in a WebSocket
-     * subprotocol, because pages cannot set headers on a socket.
+     * The token in the {@code Authorization} header of a request; {@code null} if it has none.
      *
      * @throws ProblemException 401 for two tokens, another scheme, or a token that is too long
      */
     static String tokenOf(Request request) {
         List<String> values = request.headers(HttpHeaderNames.AUTHORIZATION);
-        List<String> offered = request.header(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL) == null
-                ? List.of()
-                : WebSocket.offered(request).stream()
-                        .filter(BearerCredentials::isToken)
-                        .toList();
-        if (values.isEmpty() && offered.isEmpty()) {
+        if (values.isEmpty()) {
             return null;
         }
-        if (values.size() + offered.size() > 1) {
+        if (values.size() > 1) {
             throw invalid("given more than once");
         }
-        return values.isEmpty() ? ofSubprotocol(offered.get(0)) : ofHeader(values.get(0));
-    }
-
-    /** Whether a subprotocol carries a token. */
-    public static boolean isToken(String subprotocol) {
-        return subprotocol.startsWith(SUBPROTOCOL);
-    }
-
-    private static String ofSubprotocol(String protocol) {
-        try {
-            byte[] token = Base64.getUrlDecoder().decode(protocol.substring(SUBPROTOCOL.length()));
-            return shortEnough(new String(token, StandardCharsets.ISO_8859_1));
-        } catch (IllegalArgumentException e) {
-            throw invalid("the token in the subprotocol is not in base64url");
-        }
-    }
-
-    private static String ofHeader(String value) {
+        String value = values.get(0);
         if (!value.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             throw invalid("the scheme is not Bearer");
         }

@@ -1,6 +1,5 @@
 package dev.likewise.node.http.live;
 
-import dev.likewise.node.http.auth.BearerCredentials;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Cors;
@@ -107,7 +106,6 @@ public final class LiveApi {
 
         private static Optional<String> protocol(Request request) {
             List<String> offered = WebSocket.offered(request);
-            offered.removeIf(BearerCredentials::isToken);
             if (offered.contains(PROTOCOL)) {
                 return Optional.of(PROTOCOL);
             }

@@ -32,12 +32,10 @@ import io.netty.handler.flow.FlowControlHandler;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,12 +95,12 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         this.handshaker = handshaker;
     }
 
-    /** The subprotocols that the client offers, in its order. The caller may change the list. */
+    /** The subprotocols that the client offers, in its order. */
     public static List<String> offered(Request request) {
         return request.headers(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
                 .flatMap(field -> Stream.of(field.split(",", -1)))
                 .map(String::trim)
-                .collect(Collectors.toCollection(ArrayList::new));
+                .toList();
     }
 
     /** @throws ProblemException 426 if the request does not ask for a WebSocket, 400 if its key is wrong */
@@ -311,7 +309,6 @@ public final class WebSocket extends SimpleChannelInboundHandler<WebSocketFrame>
         HttpHeaders answer(Request request) {
             FullHttpRequest handshake =
                     new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/", Unpooled.EMPTY_BUFFER);
-            // Without the subprotocols: one of them may be a token, and Netty would log it.
             handshake
                     .headers()
                     .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)

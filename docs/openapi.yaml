@@ -12,7 +12,7 @@ info:
     any request can meet: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
     With `auth jwt` or `auth visitor`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
-    The admin port takes the token in its `admin-token-file`, if that is set.
+    The admin port takes a token in its `admin-token-file`, if that is set.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -2970,7 +2970,7 @@ components:
     adminToken:
       type: http
       scheme: bearer
-      description: the token in `admin-token-file`; not needed for `/healthz` and `/readyz`
+      description: a token in `admin-token-file`; not needed for `/healthz` and `/readyz`
   parameters:
     post:
       name: post

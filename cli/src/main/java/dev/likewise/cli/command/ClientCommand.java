@@ -11,6 +11,8 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.http.comments.CommentIds;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.auth.AdminTokens;
+import dev.likewise.node.http.auth.KeyFileException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -249,10 +251,18 @@ public abstract class ClientCommand extends BaseCommand {
 
     private Optional<String> adminToken() {
         if (adminTokenFile != null) {
-            return Optional.of(read("--admin-token-file", adminTokenFile));
+            return Optional.of(readAdminToken("--admin-token-file", adminTokenFile));
         }
         String file = shell.environment().getOrDefault(ADMIN_TOKEN_VARIABLE, "").trim();
-        return file.isEmpty() ? Optional.empty() : Optional.of(read(ADMIN_TOKEN_VARIABLE, Path.of(file)));
+        return file.isEmpty() ? Optional.empty() : Optional.of(readAdminToken(ADMIN_TOKEN_VARIABLE, Path.of(file)));
+    }
+
+    private static String readAdminToken(String option, Path file) {
+        try {
+            return AdminTokens.read(option, file).first();
+        } catch (KeyFileException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
     }
 
     private Optional<String> token() {

@@ -93,7 +93,7 @@ class TokenCommandTest {
 
     @Test
     void aNodeThatAsksForTokensBelievesIt() throws IOException {
-        Path admin = Files.writeString(directory.resolve("admin"), "0123456789abcdef\n");
+        Path admin = Files.writeString(directory.resolve("admin"), "0123456789abcdef\nsecond-token-of-a-rotation\n");
         Path file = Files.writeString(
                 directory.resolve("u1.jwt"), token("--user", "u1").out());
         Path inspector = Files.writeString(

@@ -41,7 +41,8 @@ public final class GatewayConfig {
             @Setting(
                     name = "cell-token-file",
                     expected = "a file",
-                    help = "A file with the token for the nodes' admin ports. Read again for each connection.")
+                    help = "A file with the token for the nodes' admin ports. If it has two lines, the first is sent."
+                            + " Read again for each connection.")
             Optional<Path> cellTokenFile,
 
             @Setting(

@@ -179,8 +179,9 @@ public record Settings(
             @Setting(
                     name = "admin-token-file",
                     expected = FILE,
-                    help = "A file with the token for the admin port: one line of 16 to 1024 printable characters"
-                            + " without spaces. Read again when it changes.")
+                    help = "A file with the token for the admin port: 16 to 1024 printable characters without"
+                            + " spaces. During a rotation, a second line holds another valid token. Read again when"
+                            + " it changes.")
             Optional<Path> adminTokenFile,
 
             @Setting(

@@ -1,6 +1,7 @@
 package dev.likewise.node.gateway;
 
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.http.auth.AdminTokens;
 import dev.likewise.node.security.TlsFiles.PemFile;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -22,9 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -210,23 +208,9 @@ final class Links implements AutoCloseable {
         if (settings.cellTokenFile().isPresent()) {
             headers.set(
                     HttpHeaderNames.AUTHORIZATION,
-                    "Bearer " + token(settings.cellTokenFile().get()));
+                    "Bearer " + AdminTokens.read("cell-token-file", settings.cellTokenFile().get()).first());
         }
         return headers;
-    }
-
-    private static String token(Path file) throws IOException {
-        String expected = " (expected: a copy of the nodes' admin-token-file)";
-        String token;
-        try {
-            token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        } catch (IOException e) {
-            throw new IOException("cell-token-file: '" + file + "' cannot be read" + expected, e);
-        }
-        if (!token.matches("[!-~]+")) {
-            throw new IOException("cell-token-file: '" + file + "' holds no token" + expected);
-        }
-        return token;
     }
 
     /** Ends all links, and waits for their threads. */

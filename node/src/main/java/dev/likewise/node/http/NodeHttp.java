@@ -12,7 +12,6 @@ import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
@@ -128,7 +127,7 @@ public final class NodeHttp implements AutoCloseable {
                     new Dispatcher(
                             new Router(role.adminRoutes()),
                             auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
-                            Identification.OPERATOR,
+                            auth.operators(),
                             Cors.NONE,
                             settings.limits(),
                             Mount.NONE,

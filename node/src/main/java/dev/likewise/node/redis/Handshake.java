@@ -54,16 +54,16 @@ final class Handshake {
         return caller;
     }
 
-    /** False again when the token expires. */
+    /** False again when the token expires or is revoked. */
     boolean isAuthenticated() {
         return caller.trusted()
-                || (caller.has(SCOPE) && !caller.isOver(services.clock().millis()));
+                || (caller.has(SCOPE) && caller.whyInvalid(services.clock().millis()).isEmpty());
     }
 
     void requireAuthenticated() {
         if (!isAuthenticated()) {
             throw new RedisError(
-                    caller.has(SCOPE) ? "NOAUTH the token has expired" : "NOAUTH Authentication required.");
+                    "NOAUTH " + caller.whyInvalid(services.clock().millis()).orElse("Authentication required."));
         }
     }
 

@@ -375,6 +375,32 @@ class GatewayTest {
     }
 
     @Test
+    void removingAnAdminTokenClosesOnlyTheLinksThatUseIt() throws Exception {
+        String old = "the-old-admin-token\n";
+        String young = "the-new-admin-token\n";
+        Path ofNode = Files.writeString(dir.resolve("node"), old + young);
+        Path ofStale = Files.writeString(dir.resolve("stale"), old + young);
+        Path ofRotated = Files.writeString(dir.resolve("rotated"), young + old);
+        cells.cell("a", config -> config.with("admin-token-file", ofNode.toString()), "us");
+        Gateway stale = cells.gateway(cells.config("us").with("cell-token-file", ofStale.toString()));
+        Gateway rotated = cells.gateway(cells.config("us").with("cell-token-file", ofRotated.toString()));
+        assertThat(like(stale, "p", "ann").status()).isEqualTo(201);
+        List<CellLink> links = List.copyOf(rotated.cells().links().all());
+
+        Files.writeString(ofNode, young);
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
+        assertThat(like(stale, "p", "bob").status()).isEqualTo(503);
+        assertThat(like(rotated, "p", "cy").status()).isEqualTo(201);
+        assertThat(links).isNotEmpty().allMatch(CellLink::isUp);
+
+        Files.writeString(ofStale, young);
+        await().atMost(LIMIT).until(() -> stale.view().notReady().isEmpty());
+        assertThat(like(stale, "p", "bob").status()).isEqualTo(201);
+    }
+
+    @Test
     void aNodeWantsItsAdminTokenAndItsOwnName() throws Exception {
         Path token = Files.writeString(dir.resolve("token"), "a-token-of-the-admin-port\n");
         Node node = cells.cell("a", config -> config.with("admin-token-file", token.toString()), "us")

@@ -62,6 +62,10 @@ final class TestSettings {
         return with(auth, RateSettings.OFF, QUICK, timeouts, CommentSettings.DEFAULT);
     }
 
+    static HttpSettings with(AuthSettings auth, LiveSettings live, Timeouts timeouts) {
+        return with(auth, RateSettings.OFF, live, timeouts, CommentSettings.DEFAULT);
+    }
+
     /** As usual, but for comments and the filter. */
     static HttpSettings with(CommentSettings comments) {
         return with(AuthSettings.NONE, RateSettings.OFF, QUICK, Timeouts.DEFAULT, comments);

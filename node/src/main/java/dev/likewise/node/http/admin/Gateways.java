@@ -17,6 +17,7 @@ import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.likes.Forwarding;
 import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.GatewayCounters;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
@@ -100,7 +101,7 @@ public final class Gateways implements CountWatch {
             if (forwarding == null) {
                 throw new ProblemException(ProblemType.NOT_READABLE, "the node starts").retryAfter(1);
             }
-            responder.respond(WebSocket.accept(request, Optional.empty(), new Link(), CellFrames.MESSAGE_BYTES_MAX));
+            responder.respond(WebSocket.accept(request, Optional.empty(), new Link(request.caller()), CellFrames.MESSAGE_BYTES_MAX));
         });
     }
 
@@ -151,6 +152,7 @@ public final class Gateways implements CountWatch {
 
     /** One gateway. All fields that are not concurrent belong to the socket's event loop. */
     final class Link implements WebSocket.Handler {
+        private final Caller gateway;
         private final Queue<CallReply> replies = new ConcurrentLinkedQueue<>();
         private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean flushPlanned = new AtomicBoolean();
@@ -174,6 +176,10 @@ public final class Gateways implements CountWatch {
         private MemberTable toldMembers;
         private boolean statusDue = true;
 
+        Link(Caller gateway) {
+            this.gateway = gateway;
+        }
+
         @Override
         public boolean isBinary() {
             return true;
@@ -191,7 +197,17 @@ public final class Gateways implements CountWatch {
             timers.add(socket.loop().scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS));
         }
 
+        /** Closes the link if its admin token has been removed, and returns whether it did. */
+        private boolean closeIfRevoked() {
+            Optional<String> why = gateway.whyInvalid(services.clock().millis());
+            why.ifPresent(reason -> socket.close(WebSocket.UNAUTHORIZED, reason));
+            return why.isPresent();
+        }
+
         private void beat() {
+            if (closeIfRevoked()) {
+                return;
+            }
             statusDue = true;
             flush();
             planPush();
@@ -199,6 +215,9 @@ public final class Gateways implements CountWatch {
 
         @Override
         public void message(byte[] bytes) {
+            if (closeIfRevoked()) {
+                return;
+            }
             try {
                 Calls calls = Calls.parseFrom(bytes);
                 boolean late = System.nanoTime() - calls.getUntilNanos() > 0;

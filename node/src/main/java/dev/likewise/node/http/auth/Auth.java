@@ -2,10 +2,10 @@ package dev.likewise.node.http.auth;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.config.Settings.JwtSettings;
-import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
 import dev.likewise.node.http.auth.AuthSettings.Visitors;
 import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Dispatcher.Gate;
+import dev.likewise.node.http.server.Dispatcher.Identification;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.WatchedFiles;
 import java.io.IOException;
@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** Sets up authentication for both ports, and owns its threads and watched files. Safe for all threads. */
 public final class Auth implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
+    private static final String ADMIN_SETTING = "admin-token-file";
 
     /** Without {@code auth jwt} all checks are cheap, and one thread is enough. */
     private static final int VISITOR_THREADS = 1;
@@ -26,7 +27,7 @@ public final class Auth implements AutoCloseable {
     private static final int VISITOR_QUEUE_MAX = 1_024;
 
     private final Credentials credentials;
-    private final Optional<Gate> adminGate;
+    private final Optional<AdminTokenGate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
     private final Optional<BoundedThreads> pool;
     private final WatchedFiles.Poller watch;
@@ -42,9 +43,9 @@ public final class Auth implements AutoCloseable {
         }
         if (settings.adminTokenFile().isPresent()) {
             Path file = settings.adminTokenFile().get();
-            WatchedFiles<AdminToken> token = new WatchedFiles<>(List.of(file), () -> AdminToken.read(file));
-            files.add(token);
-            adminGate = Optional.of(new AdminTokenGate(token, counters));
+            WatchedFiles<AdminTokens> tokens = new WatchedFiles<>(List.of(file), () -> AdminTokens.read(ADMIN_SETTING, file));
+            files.add(tokens);
+            adminGate = Optional.of(new AdminTokenGate(tokens, counters));
         } else {
             adminGate = Optional.empty();
         }
@@ -78,7 +79,7 @@ public final class Auth implements AutoCloseable {
         // A key that the node makes comes later, because an empty data directory must stay empty until it has a store.
         var unused = new TokenVerifier(settings.jwt(), settings.visitors().filter(visitors -> !visitors.makesKey()));
         if (settings.adminTokenFile().isPresent()) {
-            AdminToken.read(settings.adminTokenFile().get());
+            AdminTokens.read(ADMIN_SETTING, settings.adminTokenFile().get());
         }
     }
 
@@ -89,10 +90,8 @@ public final class Auth implements AutoCloseable {
                         settings.visitors().map(Visitors::keyFile))
                 .flatMap(Optional::stream)
                 .toList();
-        return new WatchedFiles<>(
-                files,
-                () -> new TokenCache(
-                        new TokenVerifier(settings.jwt(), settings.visitors()), clock, Ticker.systemTicker()));
+        return TokenCache.watching(
+ files, () -> new TokenVerifier(settings.jwt(), settings.visitors()), clock, Ticker.systemTicker());
     }
 
     /** Identifies the callers of the public port. */
@@ -102,7 +101,12 @@ public final class Auth implements AutoCloseable {
 
     /** The gate of the admin port; empty if that port has no token. */
     public Optional<Gate> adminGate() {
-        return adminGate;
+        return adminGate.map(Gate.class::cast);
+    }
+
+    /** Identifies the callers that the gate of the admin port has admitted. */
+    public Identification operators() {
+        return adminGate.map(Identification.class::cast).orElse(Identification.OPERATOR);
     }
 
     /** One sentence for each file that is unusable now. */

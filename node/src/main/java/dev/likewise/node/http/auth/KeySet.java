@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +54,9 @@ final class KeySet {
      *
      * @param id its {@code kid}; empty if it has none
      * @param algorithm HS256, RS256 or ES256
+     * @param fingerprint see {@link KeySet#fingerprint}
      */
-    private record TokenKey(String id, JWSAlgorithm algorithm, JWSVerifier verifier) {
+    private record TokenKey(String id, JWSAlgorithm algorithm, JWSVerifier verifier, String fingerprint) {
         /** Whether this key signed the token. Takes from microseconds (HS256) to milliseconds (ES256). */
         boolean signed(JWSObject token) {
             try {
@@ -69,12 +72,12 @@ final class KeySet {
     }
 
     /**
-     * Whether one of the keys signed the token. Tries the keys of the token's algorithm, and of its {@code kid} if it
-     * has one.
+     * The fingerprint of the key that signed the token; empty if none did. Tries the keys of the token's algorithm, and
+     * of its {@code kid} if it has one.
      *
      * @throws RejectedToken if there is no such key
      */
-    boolean hasSigned(JWSObject token) throws RejectedToken {
+    Optional<String> signer(JWSObject token) throws RejectedToken {
         JWSHeader header = token.getHeader();
         String id = header.getKeyID();
         List<TokenKey> found = keys.stream()
@@ -86,7 +89,25 @@ final class KeySet {
             throw RejectedToken.of(
                     TokenFault.KEY, id == null ? "no key for the algorithm" : "no key of that id for the algorithm");
         }
-        return found.stream().anyMatch(key -> key.signed(token));
+        return found.stream().filter(key -> key.signed(token)).findFirst().map(TokenKey::fingerprint);
+    }
+
+    Stream<String> fingerprints() {
+        return keys.stream().map(TokenKey::fingerprint);
+    }
+
+    /** Identifies a key across reloads of its file, by its id and its thumbprint (RFC 7638). */
+    static String fingerprint(JWK key) {
+        try {
+            return key.getKeyID() + ":" + key.computeThumbprint();
+        } catch (JOSEException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    /** @param setting names the secret's file, so that the same secret in another file is another key */
+    static String fingerprint(String setting, byte[] secret) {
+        return fingerprint(new OctetSequenceKey.Builder(secret).keyID(setting).build());
     }
 
     int size() {
@@ -125,7 +146,7 @@ final class KeySet {
 
     private static TokenKey secretKey(SecretFile file, byte[] secret) throws KeyFileException {
         try {
-            return new TokenKey("", JWSAlgorithm.HS256, new MACVerifier(secret));
+            return new TokenKey("", JWSAlgorithm.HS256, new MACVerifier(secret), fingerprint(file.setting(), secret));
         } catch (JOSEException e) {
             throw file.wrong("holds no secret that HS256 can use", e);
         }
@@ -186,7 +207,7 @@ final class KeySet {
         }
         try {
             String id = key.getKeyID() == null ? "" : key.getKeyID();
-            keys.add(new TokenKey(id, algorithm, verifier(key)));
+            keys.add(new TokenKey(id, algorithm, verifier(key), fingerprint(key)));
             return "";
         } catch (JOSEException e) {
             return "which cannot be used";

@@ -2,11 +2,13 @@ package dev.likewise.node.http.auth;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A file with a secret or with keys.
@@ -31,6 +33,15 @@ record SecretFile(String setting, Path path, String expected) {
         } catch (IOException e) {
             throw wrong("cannot be read, " + reason(e), e);
         }
+    }
+
+    /** The lines that are not blank, without surrounding white space, one char per byte. Blocks. */
+    List<String> lines() throws KeyFileException {
+        return new String(read(), StandardCharsets.ISO_8859_1)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 
     KeyFileException wrong(String trouble, Throwable cause) {

@@ -6,13 +6,20 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.auth.TokenVerifier.VerifiedToken;
 import dev.likewise.node.http.server.Caller;
+import dev.likewise.node.security.WatchedFiles;
 import dev.likewise.replication.wire.Chain;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Caches the results of token checks for one set of keys. New keys get a new, empty cache. Safe for all threads.
@@ -31,16 +38,14 @@ final class TokenCache {
     private static final int WORD_BYTES = 80;
 
     private final TokenVerifier verifier;
+    private final Supplier<Set<String>> currentKeys;
     private final Clock clock;
     private final Cache<TokenDigest, VerifiedToken> good;
     private final Cache<TokenDigest, RejectedToken> bad;
 
-    /**
-     * @param clock for {@code exp} and {@code nbf}
-     * @param ticker for the expiry of entries
-     */
-    TokenCache(TokenVerifier verifier, Clock clock, Ticker ticker) {
+    private TokenCache(TokenVerifier verifier, Supplier<Set<String>> currentKeys, Clock clock, Ticker ticker) {
         this.verifier = verifier;
+        this.currentKeys = currentKeys;
         this.clock = clock;
         this.good = Caffeine.newBuilder()
                 .maximumWeight(GOOD_BYTES_MAX)
@@ -55,6 +60,25 @@ final class TokenCache {
                 .ticker(ticker)
                 .executor(Runnable::run)
                 .build();
+    }
+
+    /**
+     * A cache that is replaced whenever a key file changes. A caller from an earlier cache is {@linkplain
+     * Caller#revoked revoked} only if the key that signed its token is gone, so adding a key disconnects nobody. Blocks.
+     *
+     * @param verifiers reads the files
+     * @param clock for {@code exp} and {@code nbf}
+     * @param ticker for the expiry of entries
+     * @throws IOException if the files cannot be used
+     */
+    static WatchedFiles<TokenCache> watching(
+            List<Path> files, WatchedFiles.Maker<TokenVerifier> verifiers, Clock clock, Ticker ticker) throws IOException {
+        AtomicReference<Set<String>> currentKeys = new AtomicReference<>();
+        return new WatchedFiles<>(files, () -> {
+            TokenVerifier verifier = verifiers.make();
+            currentKeys.set(verifier.fingerprints());
+            return new TokenCache(verifier, currentKeys::get, clock, ticker);
+        });
     }
 
     /**
@@ -81,7 +105,7 @@ final class TokenCache {
      */
     Caller check(TokenDigest digest, String token) throws RejectedToken {
         try {
-            VerifiedToken verified = verifier.verify(token);
+            VerifiedToken verified = verifier.verify(token).revocableBy(currentKeys);
             Caller caller = verified.at(clock.millis());
             good.put(digest, verified);
             return caller;

@@ -18,6 +18,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Verifies tokens by RFC 7515, 7519 and 8725. Nimbus parses them and checks signatures. Keys come only from files,
@@ -61,10 +64,18 @@ final class TokenVerifier {
         return visitors;
     }
 
+    /** The fingerprints of all keys, for accounts and for visitors. */
+    Set<String> fingerprints() {
+        return Stream.concat(
+                        Stream.ofNullable(keys).flatMap(KeySet::fingerprints),
+                        visitors.stream().flatMap(VisitorTokens::fingerprints))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     /** Checks everything except the current time. Takes from microseconds to tens of milliseconds. */
     VerifiedToken verify(String token) throws RejectedToken {
         if (visitors.isPresent() && VisitorTokens.isToken(token)) {
-            return new VerifiedToken(visitors.get().verify(token), Long.MIN_VALUE);
+            return visitors.get().verify(token);
         }
         if (keys == null) {
             throw RejectedToken.of("this node takes only tokens of visitors; accounts need auth jwt,visitor");
@@ -74,10 +85,9 @@ final class TokenVerifier {
         }
         JWSObject parsed = parse(token);
         requireUsual(parsed.getHeader());
-        if (!keys.hasSigned(parsed)) {
-            throw RejectedToken.of(TokenFault.SIGNATURE, "the signature is not right");
-        }
-        return checkClaims(payload(parsed));
+        String signer = keys.signer(parsed)
+                .orElseThrow(() -> RejectedToken.of(TokenFault.SIGNATURE, "the signature is not right"));
+        return checkClaims(payload(parsed), signer);
     }
 
     /**
@@ -138,7 +148,7 @@ final class TokenVerifier {
      * Checks the claims (RFC 7519, 4.1). This does not use the claims verifier of Nimbus: each fault needs its own
      * metric label and a fixed message, and a claim of the wrong type must be refused.
      */
-    private VerifiedToken checkClaims(Map<String, Object> claims) throws RejectedToken {
+    private VerifiedToken checkClaims(Map<String, Object> claims, String signer) throws RejectedToken {
         if (issuer.isPresent() && !issuer.get().equals(claims.get("iss"))) {
             throw RejectedToken.of(TokenFault.ISSUER, "the token is of another issuer");
         }
@@ -152,7 +162,8 @@ final class TokenVerifier {
         Object notBefore = claims.get("nbf");
         return new VerifiedToken(
                 new Caller(user(claims.get("sub")), scopes(claims.get("scope")), false, millis(expires) + leewayMillis),
-                notBefore == null ? Long.MIN_VALUE : millis(notBefore) - leewayMillis);
+                notBefore == null ? Long.MIN_VALUE : millis(notBefore) - leewayMillis,
+                signer);
     }
 
     private static Set<Object> audiences(Object claim) {
@@ -201,8 +212,14 @@ final class TokenVerifier {
      *
      * @param caller includes the end of the validity period
      * @param fromMillis the start of the validity period, leeway included
+     * @param signer the fingerprint of the key that signed the token
      */
-    record VerifiedToken(Caller caller, long fromMillis) {
+    record VerifiedToken(Caller caller, long fromMillis, String signer) {
+        /** This token, revoked whenever its signer is not among the keys that the supplier returns. */
+        VerifiedToken revocableBy(Supplier<Set<String>> currentKeys) {
+            return new VerifiedToken(caller.revokedWhen(() -> !currentKeys.get().contains(signer)), fromMillis, signer);
+        }
+
         /**
          * The caller at this time of day.
          *

@@ -10,6 +10,7 @@ import com.nimbusds.jwt.SignedJWT;
 import dev.likewise.crdt.Relation;
 import dev.likewise.node.http.auth.AuthSettings.Visitors;
 import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
+import dev.likewise.node.http.auth.TokenVerifier.VerifiedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
@@ -32,6 +33,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Makes and checks the tokens of visitors, and the challenges of the proof of work (ADR 0029). Both are JWTs with
@@ -56,6 +58,9 @@ public final class VisitorTokens {
     /** The first key signs. All keys verify. */
     private final List<byte[]> keys;
 
+    /** The fingerprint of each key, in the same order. */
+    private final List<String> fingerprints;
+
     private final Visitors settings;
 
     /** A token for a browser, and the end of its validity. */
@@ -65,10 +70,8 @@ public final class VisitorTokens {
     VisitorTokens(Visitors settings) throws KeyFileException {
         this.settings = settings;
         SecretFile file = keyFile(settings.keyFile());
-        keys = new String(file.read(), StandardCharsets.ISO_8859_1)
-                .lines()
-                .filter(line -> !line.isBlank())
-                .map(line -> line.strip().getBytes(StandardCharsets.ISO_8859_1))
+        keys = file.lines().stream()
+                .map(line -> line.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
         if (keys.isEmpty() || keys.size() > KeySet.TRIES_MAX) {
             throw file.wrong("holds " + keys.size() + " keys", null);
@@ -76,6 +79,11 @@ public final class VisitorTokens {
         if (keys.stream().anyMatch(key -> key.length < KEY_BYTES)) {
             throw file.wrong("holds a key that is too short", null);
         }
+        fingerprints = keys.stream().map(key -> KeySet.fingerprint(file.setting(), key)).toList();
+    }
+
+    Stream<String> fingerprints() {
+        return fingerprints.stream();
     }
 
     private static SecretFile keyFile(Path path) {
@@ -126,7 +134,7 @@ public final class VisitorTokens {
     }
 
     /** The visitor of a token, without any scope. This does not check the time. */
-    Caller verify(String token) throws RejectedToken {
+    VerifiedToken verify(String token) throws RejectedToken {
         return open(TOKEN, token);
     }
 
@@ -138,9 +146,7 @@ public final class VisitorTokens {
      */
     public String visitorOf(String field, String token, Instant now) {
         try {
-            return new TokenVerifier.VerifiedToken(verify(token), Long.MIN_VALUE)
-                    .at(now.toEpochMilli())
-                    .user();
+            return verify(token).at(now.toEpochMilli()).user();
         } catch (RejectedToken e) {
             throw ProblemException.field(
                     field, field + ": " + e.getMessage() + " (expected: a valid token from POST /v1/visitors)");
@@ -163,7 +169,7 @@ public final class VisitorTokens {
             return Optional.empty();
         }
         try {
-            return Optional.of(open(CHALLENGE, challenge))
+            return Optional.of(open(CHALLENGE, challenge).caller())
                     .filter(named -> !named.isOver(now.toEpochMilli()))
                     .map(Caller::user);
         } catch (RejectedToken e) {
@@ -192,15 +198,15 @@ public final class VisitorTokens {
     }
 
     /** The header is compared as text, so no JSON of a stranger is parsed before the signature is checked. */
-    private Caller open(JWSHeader header, String text) throws RejectedToken {
+    private VerifiedToken open(JWSHeader header, String text) throws RejectedToken {
         if (!text.startsWith(start(header)) || !TokenVerifier.isCanonical(text)) {
             throw RejectedToken.of("the token is not a visitor's");
         }
         try {
             SignedJWT jwt = SignedJWT.parse(text);
-            for (byte[] key : keys) {
-                if (jwt.verify(new MACVerifier(key))) {
-                    return caller(jwt.getJWTClaimsSet());
+            for (int i = 0; i < keys.size(); i++) {
+                if (jwt.verify(new MACVerifier(keys.get(i)))) {
+                    return new VerifiedToken(caller(jwt.getJWTClaimsSet()), Long.MIN_VALUE, fingerprints.get(i));
                 }
             }
         } catch (ParseException | JOSEException e) {

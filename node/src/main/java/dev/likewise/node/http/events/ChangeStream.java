@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Sink;
 import dev.likewise.node.http.server.StreamedBody;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -98,8 +99,9 @@ final class ChangeStream implements StreamedBody {
         if (ended) {
             return;
         }
-        if (request.caller().isOver(services.clock().millis())) {
-            end(new ProblemException(ProblemType.UNAUTHORIZED, "the token has expired; reconnect with a new one"));
+        Optional<String> invalid = request.caller().whyInvalid(services.clock().millis());
+        if (invalid.isPresent()) {
+            end(new ProblemException(ProblemType.UNAUTHORIZED, invalid.get() + "; reconnect with a new one"));
         } else if (!reading && out.isWritable()) {
             long now = progress.getAsLong();
             if (page.more() || now != progressRead || ++idlePolls >= IDLE_POLLS_MAX) {

@@ -51,7 +51,7 @@ final class EventStream implements StreamedBody, Viewing.Form {
 
     @Override
     public void beat() {
-        if (request.caller().isOver(hub.services().clock().millis())) {
+        if (request.caller().whyInvalid(hub.services().clock().millis()).isPresent()) {
             out.end();
         } else if (out.isWritable()) {
             out.write(COMMENT);

@@ -170,8 +170,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
             socket.close(WebSocket.UNAUTHORIZED, "no token has come (expected: auth as the first message)");
             return;
         }
-        if (isOver() && !type.equals("auth")) {
-            expire();
+        if (!type.equals("auth") && closeIfTokenInvalid()) {
             return;
         }
         switch (type) {
@@ -328,19 +327,16 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
 
     @Override
     public void beat() {
-        if (isOver()) {
-            expire();
-        } else {
+        if (!closeIfTokenInvalid()) {
             socket.ping();
         }
     }
 
-    private boolean isOver() {
-        return request.caller().isOver(services.clock().millis());
-    }
-
-    private void expire() {
-        socket.close(WebSocket.UNAUTHORIZED, "the token has expired");
+    /** Closes the socket if its token has expired or has been revoked, and returns whether it did. */
+    private boolean closeIfTokenInvalid() {
+        Optional<String> why = request.caller().whyInvalid(services.clock().millis());
+        why.ifPresent(reason -> socket.close(WebSocket.UNAUTHORIZED, reason));
+        return why.isPresent();
     }
 
     @Override

@@ -13,7 +13,6 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import dev.likewise.node.config.Settings.JwtSettings;
-import dev.likewise.node.http.auth.AdminTokenGate.AdminToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -123,21 +122,6 @@ class KeySetTest {
             assertThat(e.getMessage()).doesNotContain("c2VjcmV0").doesNotContain("hunter2");
             assertThat(e.getCause()).isNull();
         });
-    }
-
-    @Test
-    void theTokenOfTheAdminPortIsOneLine() throws IOException {
-        String expected = " (expected: a file with one line of 16 to 1024 printable characters without spaces)";
-        Files.writeString(file, "0123456789abcdef\n");
-        assertThat(AdminToken.read(file).matches("0123456789abcdef")).isTrue();
-        assertThat(AdminToken.read(file).matches("0123456789abcdeF")).isFalse();
-        assertThat(AdminToken.read(file).matches("")).isFalse();
-
-        Files.writeString(file, "0123456789abcde\n");
-        assertThatThrownBy(() -> AdminToken.read(file))
-                .hasMessage("admin-token-file: '" + file + "' holds 15 bytes" + expected);
-        Files.writeString(file, "0123456789 abcdef\n");
-        assertThatThrownBy(() -> AdminToken.read(file)).hasMessageContaining("holds something else");
     }
 
     private static OctetSequenceKey oct(String id, int bytes) {

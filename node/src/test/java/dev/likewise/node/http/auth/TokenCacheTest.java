@@ -44,7 +44,7 @@ class TokenCacheTest {
     }
 
     private WatchedFiles<TokenCache> watch(List<Path> paths, JwtSettings settings) throws IOException {
-        return new WatchedFiles<>(paths, () -> new TokenCache(new TokenVerifier(settings), clock, clock));
+        return TokenCache.watching(paths, () -> new TokenVerifier(settings), clock, clock);
     }
 
     private Caller recall(String token) throws RejectedToken {
@@ -195,6 +195,45 @@ class TokenCacheTest {
         files.look();
         assertThatThrownBy(() -> check(old)).hasMessage("no key of that id for the algorithm");
         assertThat(check(young).user()).isEqualTo("u1");
+    }
+
+    @Test
+    void callerIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
+        JwtSettings settings =
+                new JwtSettings(Optional.empty(), Optional.of(jwksFile), Optional.empty(), Optional.empty(), 0, 1, 1);
+        Files.writeString(jwksFile, new JWKSet(TestTokens.RSA).toString());
+        files = watch(List.of(jwksFile), settings);
+        Caller old = check(TestTokens.rs256("r1", TestTokens.claims("u1")));
+
+        rewrite(jwksFile, new JWKSet(List.of(TestTokens.EC, TestTokens.RSA)).toString());
+        files.look();
+        Caller young = check(TestTokens.es256("e1", TestTokens.claims("u2")));
+        assertThat(old.whyInvalid(clock.millis())).isEmpty();
+
+        rewrite(jwksFile, new JWKSet(TestTokens.EC).toString());
+        files.look();
+        assertThat(old.whyInvalid(clock.millis())).contains("the token has been revoked");
+        assertThat(young.whyInvalid(clock.millis())).isEmpty();
+
+        rewrite(jwksFile, new JWKSet(TestTokens.ec("e1")).toString());
+        files.look();
+        assertThat(young.whyInvalid(clock.millis())).as("another key with the same id").isPresent();
+    }
+
+    @Test
+    void visitorIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
+        Optional<AuthSettings.Visitors> visitors = Optional.of(new AuthSettings.Visitors(secretFile, false, 60_000, 0, false));
+        files = TokenCache.watching(List.of(secretFile), () -> new TokenVerifier(Optional.empty(), visitors), clock, clock);
+        String token = files.current().visitors().orElseThrow().issue(VisitorTokens.newVisitor(), clock.instant()).token();
+
+        rewrite(secretFile, OTHER_SECRET + "\n" + TestTokens.SECRET);
+        files.look();
+        Caller visitor = check(token);
+        assertThat(visitor.whyInvalid(clock.millis())).isEmpty();
+
+        rewrite(secretFile, OTHER_SECRET);
+        files.look();
+        assertThat(visitor.whyInvalid(clock.millis())).contains("the token has been revoked");
     }
 
     @Test

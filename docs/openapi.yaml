@@ -12,6 +12,7 @@ info:
     any request can meet: 400, 401, 404, 405, 406, 408, 413, 414, 415, 417, 429, 431, 500, 503, 505.
 
     With `auth jwt` or `auth visitor`, the node asks for tokens. With `auth none`, it believes every user id. The public port takes a JWT.
+    Under `auth none`, any request with a foreign `Host` or `Origin` gets 403 (`foreign-request`).
     The admin port takes a token in its `admin-token-file`, if that is set.
   license:
     name: Apache-2.0

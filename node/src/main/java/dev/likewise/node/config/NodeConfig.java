@@ -196,6 +196,11 @@ public final class NodeConfig {
         require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
         require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
+        require(
+                !has("trusted-proxies") || !settings.access().believesNames() || settings.access().insecure(),
+                "trusted-proxies",
+                "with auth jwt, auth visitor or --insecure, because under auth none every client of the proxy can act as"
+                        + " any user");
         loopback(settings.node().http(), "http", !settings.access().believesNames(), "auth jwt or auth visitor");
         loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
         loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");

@@ -218,7 +218,7 @@ public record Settings(
                     name = "trusted-proxies",
                     expected = "an address, or a block like 10.0.0.0/8",
                     help = "Proxies whose X-Forwarded-For is believed. The client's address is the last one in it"
-                            + " that is no trusted proxy.")
+                            + " that is no trusted proxy. Under auth none this needs insecure.")
             List<AddressBlock> trustedProxies,
 
             @Setting(
@@ -232,8 +232,9 @@ public record Settings(
             @Setting(
                     name = "insecure",
                     value = "false",
-                    help = "Listen on addresses other than loopback without the protection that they need."
-                            + " Everyone who reaches them can then do everything.")
+                    help = "Listen on addresses other than loopback without the protection that they need,"
+                            + " and under auth none accept any Host and trusted-proxies. Everyone who reaches the"
+                            + " ports can then do everything.")
             boolean insecure,
 
             @Setting(name = "chaos", value = "false", help = "Let the admin port put faults on links, clock and disk.")

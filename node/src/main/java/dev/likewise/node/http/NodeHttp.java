@@ -3,7 +3,7 @@ package dev.likewise.node.http;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.auth.Auth;
-import dev.likewise.node.http.auth.LoopbackGate;
+import dev.likewise.node.http.auth.BrowserGates;
 import dev.likewise.node.http.likes.Filter;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -12,6 +12,7 @@ import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
+import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
@@ -118,7 +119,6 @@ public final class NodeHttp implements AutoCloseable {
         }
         HttpServer admin = null;
         try {
-            boolean loopback = settings.admin().getAddress().isLoopbackAddress();
             admin = serve(
                     loops,
                     "admin",
@@ -126,7 +126,7 @@ public final class NodeHttp implements AutoCloseable {
                     settings.adminTls(),
                     new Dispatcher(
                             new Router(role.adminRoutes()),
-                            auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
+                            auth.adminGate().orElseGet(() -> BrowserGates.ofAdminPort(settings.admin())),
                             auth.operators(),
                             Cors.NONE,
                             settings.limits(),
@@ -144,7 +144,7 @@ public final class NodeHttp implements AutoCloseable {
                             new Router(with(
                                     with(publicRoutes(settings, cors), role.routesForGateways()),
                                     neighbours.map(this::developmentRoutes).orElse(List.of()))),
-                            rates.gate(),
+                            rates.gate().and(browserGate(settings, cors)),
                             rates.users(auth.credentials()),
                             cors,
                             settings.limits(),
@@ -177,6 +177,13 @@ public final class NodeHttp implements AutoCloseable {
                 TlsKeyPair.read(tls.get());
             }
         }
+    }
+
+    /** Tokens need no such gate, because a browser never adds them to the requests of a foreign page. */
+    private static Gate browserGate(HttpSettings settings, Cors cors) {
+        return settings.auth().needsTokens()
+                ? Gate.OPEN
+                : BrowserGates.ofPublicPort(settings.http(), cors, settings.insecure());
     }
 
     private static HttpServer serve(

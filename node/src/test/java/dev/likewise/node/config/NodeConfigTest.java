@@ -201,6 +201,20 @@ class NodeConfigTest {
     }
 
     @Test
+    void trustedProxiesNeedAuthenticationOrInsecure() {
+        NodeConfig none = NodeConfig.of("c", "eu", "eu-1", dir);
+
+        for (NodeConfig open : List.of(none, none.with("auth", "none,visitor"), GatewayConfig.of("eu").shared())) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> open.with("trusted-proxies", "127.0.0.1"))
+                    .withMessageStartingWith("trusted-proxies: 127.0.0.1 (expected: with auth jwt, auth visitor or --insecure");
+        }
+        for (NodeConfig allowed : List.of(none.with("insecure", "true"), none.with("auth", "visitor"))) {
+            assertThat(allowed.with("trusted-proxies", "127.0.0.1").effective()).containsEntry("trusted-proxies", "127.0.0.1");
+        }
+    }
+
+    @Test
     void otherAddressesAreTakenWhereTokensAreAskedFor() {
         Map<String, List<String>> flags = new TreeMap<>(LEAST);
         flags.put("auth", List.of("jwt"));

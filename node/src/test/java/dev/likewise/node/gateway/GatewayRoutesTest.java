@@ -50,7 +50,7 @@ class GatewayRoutesTest {
         first = cells.cell("a", settings, "us").get("us");
         second = cells.cell("b", settings, "us").get("us");
         GatewayConfig config =
-                cells.config("us").with("trusted-proxies", "127.0.0.1").with("count-cache", "1min");
+                cells.config("us").with("insecure", "true").with("trusted-proxies", "127.0.0.1").with("count-cache", "1min");
         cells.gateway(config).close();
         gateway = Gateway.start(config, HttpSettings.of(config.shared()), () -> System.nanoTime() + AHEAD_NANOS.get());
         eventually(() -> assertThat(gateway.cells().nodes()).hasSize(2));

@@ -106,7 +106,7 @@ class BelievedPartsTest {
     @Test
     void aUserInLatin1IsRefusedWithTheWayThatWorks() {
         try (RawClient client = running.raw()) {
-            client.send(("POST " + TAP + " HTTP/1.1\r\nHost: a\r\nX-User-Id: Jörg\r\n\r\n")
+            client.send(("POST " + TAP + " HTTP/1.1\r\nHost: localhost\r\nX-User-Id: Jörg\r\n\r\n")
                     .getBytes(StandardCharsets.ISO_8859_1));
             assertThat(client.answer().body()).contains("not UTF-8", "?user=");
         }

@@ -46,6 +46,7 @@ class CachingProxyTest {
                   location / {
                     proxy_pass http://node;
                     proxy_http_version 1.1;
+                    proxy_set_header Host $http_host;
                     proxy_set_header Connection "";
                     proxy_cache likes;
                     add_header X-Cache $upstream_cache_status always;

@@ -23,7 +23,7 @@ class CorsTest {
             RawClient.Answer answer =
                     client.request("GET", "/v1/regions", "Origin: " + APP).answer();
 
-            assertThat(answer.status()).isEqualTo(200);
+            assertThat(answer.status()).isEqualTo(403);
             assertThat(answer.headers()).doesNotContainKeys("access-control-allow-origin", "vary");
         }
     }

@@ -35,10 +35,10 @@ class RawRequestFuzzTest {
             "OPTIONS * HTTP/1.1\r\nHost: localhost\r\nOrigin: https://a\r\nAccess-Control-Request-Method: POST\r\n\r\n",
             "HEAD http://localhost/v1/posts/p/vector HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
             "PUT /v1/admin/clock HTTP/1.1\r\nHost: [::1]\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}",
-            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: 2\r\n\r\n{}",
-            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\na",
-            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
-            "GET /v1/regions HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /openapi.yaml HTTP/1.1\r\nHost: x\r\n\r\n");
+            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: localhost\r\nContent-Encoding: gzip\r\nContent-Length: 2\r\n\r\n{}",
+            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\na",
+            "POST /v1/posts/p/likes?user=u HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
+            "GET /v1/regions HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /openapi.yaml HTTP/1.1\r\nHost: localhost\r\n\r\n");
 
     private static final List<String> PIECES = List.of(
             "\r\n",

@@ -6,14 +6,12 @@ import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.Route;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.WebSocket;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,23 +74,7 @@ public final class LiveApi {
         @Override
         public void admit(Request request) {
             WebSocket.requireHandshake(request);
-            requireOrigin(request);
-        }
-
-        private void requireOrigin(Request request) {
-            String origin = request.header(HttpHeaderNames.ORIGIN);
-            if (origin != null && !cors.allows(origin) && !isOwn(origin, request.authority())) {
-                throw ProblemException.field(
-                        ProblemType.FOREIGN_REQUEST,
-                        "Origin",
-                        "Origin: a page of another origin (expected: one of cors-origins)");
-            }
-        }
-
-        /** Whether page and socket have the same host. The scheme is ignored, because a proxy may end TLS. */
-        private static boolean isOwn(String origin, String authority) {
-            int scheme = origin.indexOf("://");
-            return scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(authority);
+            cors.requireAllowedOrigin(request);
         }
 
         @Override

@@ -29,7 +29,7 @@ public final class Cors {
 
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
     private static final Pattern LOOPBACK = Pattern.compile(
-            "(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1])(:\\d{1,5})?", Pattern.CASE_INSENSITIVE);
+            "(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[(::|(0:){7})1])(:\\d{1,5})?", Pattern.CASE_INSENSITIVE);
 
     private final Map<String, HeaderBlock> byOrigin = new HashMap<>();
 
@@ -83,6 +83,29 @@ public final class Cors {
     /** Whether a page of this origin may use the server. */
     public boolean allows(String origin) {
         return headers(origin) != null;
+    }
+
+    /**
+     * Refuses a request from a page that is neither of this server's own origin nor allowed. Browsers send simple
+     * requests and WebSocket handshakes without a preflight, so missing CORS headers do not stop those.
+     *
+     * @throws ProblemException 403 for such a page
+     */
+    public void requireAllowedOrigin(Request request) {
+        String origin = request.header(HttpHeaderNames.ORIGIN);
+        if (origin != null && !allows(origin) && !isOwn(origin, request)) {
+            throw ProblemException.field(
+                    ProblemType.FOREIGN_REQUEST,
+                    "Origin",
+                    "Origin: a page of another origin (expected: one of cors-origins)");
+        }
+    }
+
+    /** A proxy may end TLS, so the scheme is ignored. It may also rewrite the host, so the browser's verdict counts. */
+    private static boolean isOwn(String origin, Request request) {
+        int scheme = origin.indexOf("://");
+        return (scheme > 0 && origin.substring(scheme + 3).equalsIgnoreCase(request.authority()))
+                || "same-origin".equals(request.header("sec-fetch-site"));
     }
 
     /** Adds the headers that the page behind a request needs to read the answer. */

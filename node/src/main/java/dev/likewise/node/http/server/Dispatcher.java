@@ -38,6 +38,24 @@ public final class Dispatcher {
 
         /** @throws ProblemException to refuse a request that has a route */
         void check(Request request);
+
+        /** A gate that asks this gate first, and then the other. */
+        default Gate and(Gate other) {
+            Gate first = this;
+            return new Gate() {
+                @Override
+                public void arrive(InetAddress client, HttpHeaders headers) {
+                    first.arrive(client, headers);
+                    other.arrive(client, headers);
+                }
+
+                @Override
+                public void check(Request request) {
+                    first.check(request);
+                    other.check(request);
+                }
+            };
+        }
     }
 
     /** Finds the caller of a request. */

@@ -40,7 +40,8 @@ image:
 # Names of Secrets that exist. The chart makes none, because all regions must have the same keys and authority.
 secrets:
   # Mounted at /run/likewise/access. It has admin.token; jwt.secret for auth jwt; visitor.key for auth visitor.
-  # For a JWK set instead of jwt.secret, put it into this Secret, and name it in settings.jwt-jwks-file.
+  # For a JWK set instead of jwt.secret, put it into this Secret, and name it in settings.jwt-jwks-file. It
+  # needs settings.jwt-audience.
   access: likewise-access
   # For the links between nodes: tls.crt, tls.key and ca.crt, as cert-manager writes them.
   link: likewise-link

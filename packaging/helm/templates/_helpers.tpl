@@ -109,6 +109,9 @@ securityContext:
 {{- if and (contains "jwt" $auth) (not (hasKey $own "jwt-secret-file")) (not (hasKey $own "jwt-jwks-file")) }}
   {{- $_ := set $own "jwt-secret-file" "/run/likewise/access/jwt.secret" }}
 {{- end }}
+{{- if and (get $own "jwt-jwks-file") (not (get $own "jwt-audience")) }}
+  {{- fail "settings.jwt-jwks-file needs settings.jwt-audience: the aud claim of the tokens that are meant for Likewise" }}
+{{- end }}
 {{- if and (contains "visitor" $auth) (not (hasKey $own "visitor-key-file")) }}
   {{- $_ := set $own "visitor-key-file" "/run/likewise/access/visitor.key" }}
 {{- end }}

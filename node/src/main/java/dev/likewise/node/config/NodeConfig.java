@@ -191,6 +191,12 @@ public final class NodeConfig {
         boolean keys = has("jwt-secret-file") || has("jwt-jwks-file");
         require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
+        require(
+                has("jwt-audience") || !has("jwt-jwks-file"),
+                "jwt-jwks-file",
+                "with jwt-audience, because an identity provider signs the tokens of other applications with the same keys");
+        Stream.of("jwt-issuer", "jwt-audience")
+                .forEach(name -> require(!has(name) || settings.access().isJwt(), name, "with auth jwt"));
         checkVisitors();
         List<String> reactions = settings.comments().reactionNames();
         require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");

@@ -268,7 +268,7 @@ public record Settings(
                     name = "jwt-jwks-file",
                     expected = FILE,
                     help = "A JWK set with the keys of tokens: RSA of 2048 bits or more for RS256, P-256 for"
-                            + " ES256, oct for HS256. Read again when it changes.")
+                            + " ES256, oct for HS256. Needs jwt-audience. Read again when it changes.")
             Optional<Path> jwksFile,
 
             @Setting(
@@ -280,9 +280,9 @@ public record Settings(
 
             @Setting(
                     name = "jwt-audience",
-                    pattern = WORD,
-                    expected = WORD_EXPECTED,
-                    help = "The value that aud must have, or contain.")
+                    pattern = "[^\\s,]{1,255}",
+                    expected = "one name of 1 to 255 characters without spaces or commas",
+                    help = "The value that aud must have, or contain. Without it, tokens that have aud are refused.")
             Optional<String> audience,
 
             @Setting(

@@ -97,6 +97,9 @@ class NodeConfigTest {
                     auth | jwt | auth: jwt (expected: with jwt-secret-file or jwt-jwks-file)
                     jwt-secret-file | s | auth: none (expected: jwt, as there is a file with keys of tokens)
                     jwt-issuer | a b | jwt-issuer: 'a b' in --jwt-issuer (expected: 1 to 255 characters without spaces)
+                    jwt-issuer | a | jwt-issuer: a (expected: with auth jwt)
+                    jwt-audience | a | jwt-audience: a (expected: with auth jwt)
+                    jwt-audience | a,b | jwt-audience: 'a,b' in --jwt-audience (expected: one name of 1 to 255 characters without spaces or commas)
                     jwt-leeway | 1h | jwt-leeway: '1h' in --jwt-leeway (expected: a duration from 0ms to 10min)
                     rate-user | -1 | rate-user: '-1' in --rate-user (expected: 0 to 1000000)
                     rate-address-burst | 0 | rate-address-burst: '0' in --rate-address-burst (expected: 1 to 1000000)
@@ -201,6 +204,19 @@ class NodeConfigTest {
     }
 
     @Test
+    void keySetRequiresAnAudience() {
+        Map<String, List<String>> flags = new TreeMap<>(LEAST);
+        flags.put("auth", List.of("jwt"));
+        flags.put("jwt-jwks-file", List.of("k"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
+                .withMessageStartingWith("jwt-jwks-file: k (expected: with jwt-audience");
+        flags.put("jwt-audience", List.of("likes"));
+        assertThat(NodeConfig.parse(flags, Map.of()).settings().jwt().audience()).contains("likes");
+    }
+
+    @Test
     void trustedProxiesNeedAuthenticationOrInsecure() {
         NodeConfig none = NodeConfig.of("c", "eu", "eu-1", dir);
 
@@ -264,7 +280,7 @@ class NodeConfigTest {
         assertThat(asked.settings().access().addressPerSecond()).isZero();
 
         flags.put("auth", List.of("jwt"));
-        flags.put("jwt-jwks-file", List.of("k"));
+        flags.put("jwt-secret-file", List.of("k"));
         NodeConfig jwt = NodeConfig.parse(flags, Map.of());
         assertThat(jwt.settings().access().userPerSecond()).isEqualTo(20);
         assertThat(jwt.settings().access().addressPerSecond()).isEqualTo(200);

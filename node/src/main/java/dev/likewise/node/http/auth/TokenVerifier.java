@@ -155,6 +155,10 @@ final class TokenVerifier {
         if (audience.isPresent() && !audiences(claims.get("aud")).contains(audience.get())) {
             throw RejectedToken.of(TokenFault.AUDIENCE, "the token is for another audience");
         }
+        if (audience.isEmpty() && claims.get("aud") != null) {
+            // RFC 7519, 4.1.3: a recipient that does not find itself in the claim must reject the token.
+            throw RejectedToken.of(TokenFault.AUDIENCE, "the token has an audience, but jwt-audience is not set");
+        }
         Object expires = claims.get("exp");
         if (expires == null) {
             throw RejectedToken.of("the token never expires");

@@ -268,6 +268,11 @@ class TokenVerifierTest {
     }
 
     @Test
+    void tokenWithAnAudienceIsRejectedIfNoneIsConfigured() {
+        rejects(TestTokens.hs256(TestTokens.with("aud", "other-app")), "the token has an audience, but jwt-audience is not set");
+    }
+
+    @Test
     void aTokenHasToNameAUser() {
         Map<String, Object> nobody = new LinkedHashMap<>(TestTokens.claims("u1"));
         nobody.remove("sub");

@@ -33,6 +33,9 @@ public record AddressBlock(InetAddress first, int bits) {
         if (bits > most || (lowest >= 0 && lowest < most - bits)) {
             throw new IllegalArgumentException("no prefix of the address");
         }
+        if (bits == most && first.isAnyLocalAddress()) {
+            throw new IllegalArgumentException("no client has the wildcard address");
+        }
         return new AddressBlock(first, bits);
     }
 

@@ -19,10 +19,7 @@ import java.util.stream.Stream;
  * All settings of a gateway, read and checked; see {@code docs/configuration.md}. A gateway has its own few settings,
  * and those settings of a node that are about clients. Immutable.
  */
-@SuppressWarnings("UnusedVariable") // Error Prone misses the constant's uses in annotations of record components.
 public final class GatewayConfig {
-    private static final String URL = "https?://[A-Za-z0-9.\\-\\[\\]:_]{1,255}";
-
     /**
      * The settings that only a gateway has.
      *
@@ -32,7 +29,7 @@ public final class GatewayConfig {
     public record GatewaySettings(
             @Setting(
                     name = "cell-url",
-                    pattern = "[a-z0-9-]{1,32}=" + URL,
+                    pattern = "[a-z0-9-]{1,32}=" + HostPort.BASE_URL,
                     expected = "like a=http://a-eu:7080",
                     help = "A cell's name, and the admin port of one of its nodes. Give all nodes of all regions."
                             + " The cells' map adds further ones.")
@@ -62,7 +59,7 @@ public final class GatewayConfig {
 
             @Setting(
                     name = "region-url",
-                    pattern = "[a-z0-9-]{1,32}=" + URL,
+                    pattern = "[a-z0-9-]{1,32}=" + HostPort.BASE_URL,
                     expected = "like us=https://us.example",
                     help = "A region, and the base URL at which clients reach its gateways. Clients read these from"
                             + " /v1/regions.")

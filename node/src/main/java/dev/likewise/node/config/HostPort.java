@@ -13,6 +13,13 @@ import java.util.regex.Pattern;
  * @param port 0 to 65535
  */
 public record HostPort(String host, int port) {
+    /** A regular expression for the port of a URL: a colon and 1 to 65535, or nothing. */
+    static final String OPTIONAL_PORT =
+            "(?::(?:[1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?";
+
+    /** A regular expression for an HTTP or HTTPS URL without a path. */
+    static final String BASE_URL = "https?://(?:[A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])" + OPTIONAL_PORT;
+
     private static final int PORT_MAX = 65_535;
     // The scheme is allowed because client commands read a URL from LIKEWISE_ADMIN, and a node its address.
     private static final Pattern FORM =

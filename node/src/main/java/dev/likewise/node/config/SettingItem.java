@@ -150,6 +150,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         if (type == AddressBlock.class) {
             return AddressBlock.parse(text);
         }
+        if (type == CorsOrigin.class) {
+            return CorsOrigin.parse(text);
+        }
         require(text.matches(setting.pattern()));
         return text;
     }

@@ -143,7 +143,7 @@ public record Settings(
 
             @Setting(
                     name = "advertise-http",
-                    pattern = "https?://[A-Za-z0-9.\\-\\[\\]:_]{1,255}",
+                    pattern = HostPort.BASE_URL,
                     expected = "like https://eu.example",
                     help = "The base URL at which clients reach this node, if it is not the http address.")
             Optional<String> advertiseHttp,
@@ -223,11 +223,12 @@ public record Settings(
 
             @Setting(
                     name = "cors-origins",
-                    pattern = "\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}",
-                    expected = "*, localhost, or like https://app.example",
+                    expected = "*, localhost, or an origin like https://app.example without a path or wildcard;"
+                            + " if a host with non-ASCII letters is refused, write it in Punycode",
                     help = "Web origins whose pages may call the public port from a browser. localhost means"
-                            + " every origin on the browser's own machine.")
-            List<String> corsOrigins,
+                            + " every origin on the browser's own machine. Case, a default port and a trailing slash do not"
+                            + " matter.")
+            List<CorsOrigin> corsOrigins,
 
             @Setting(
                     name = "insecure",

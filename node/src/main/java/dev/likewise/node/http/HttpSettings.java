@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.config.CommentSettings;
+import dev.likewise.node.config.CorsOrigin;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.AccessSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
@@ -18,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The settings of the HTTP side.
@@ -58,7 +58,6 @@ public record HttpSettings(
         CommentSettings comments,
         AudienceSettings audience,
         boolean insecure) {
-    private static final Pattern ORIGIN = Pattern.compile("\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}");
     private static final int THREADS_MAX = 256;
     private static final int EVENT_LOOPS =
             Math.min(THREADS_MAX, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
@@ -71,12 +70,6 @@ public record HttpSettings(
         corsOrigins = List.copyOf(corsOrigins);
         requireSafe("http", http, insecure || auth.needsTokens(), "auth jwt");
         requireSafe("admin", admin, insecure || auth.adminTokenFile().isPresent(), "admin-token-file");
-        for (String origin : corsOrigins) {
-            if (!ORIGIN.matcher(origin).matches()) {
-                throw new IllegalArgumentException(
-                        "cors-origins: '" + origin + "' (expected: *, localhost, or like https://app.example)");
-            }
-        }
         Limits.requireBetween("event-loops", eventLoops, 1, THREADS_MAX);
         Limits.requireBetween("read-threads", readThreads, 1, THREADS_MAX);
         Limits.requireBetween("read-queue-max", readQueueMax, 1, 1_000_000);
@@ -122,7 +115,7 @@ public record HttpSettings(
                 config.settings().node().admin(),
                 config.settings().tls().http(),
                 config.settings().tls().admin(),
-                access.corsOrigins(),
+                access.corsOrigins().stream().map(CorsOrigin::text).toList(),
                 new Limits(
                         limits.requestLineBytesMax(),
                         limits.headerBytesMax(),

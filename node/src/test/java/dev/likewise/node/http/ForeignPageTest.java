@@ -43,7 +43,7 @@ class ForeignPageTest {
         "Host: localhost.evil.example, 403"
     })
     void likeCountsOnlyFromAnAllowedPageAndALoopbackHost(String headers, int expected) {
-        try (RunningNode node = start("cors-origins", "https://app.example")) {
+        try (RunningNode node = start("cors-origins", "https://App.Example:443/")) {
             assertThat(status(node, LIKE, headers)).isEqualTo(expected);
             assertThat(status(node, "GET /v1/me/likes/p?user=ann", "Host: localhost")).isEqualTo(expected == 201 ? 200 : 404);
         }

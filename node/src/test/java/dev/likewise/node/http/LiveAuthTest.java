@@ -100,6 +100,12 @@ class LiveAuthTest {
     }
 
     @Test
+    void foreignOriginIsRefusedAlthoughThePortAcceptsIt() {
+        assertThat(running.get("/v1/ping", "Origin", "https://evil.example").statusCode()).isLessThan(300);
+        assertThat(handshake("Origin: https://evil.example").status()).isEqualTo(403);
+    }
+
+    @Test
     void tokenInASubprotocolDoesNotAuthenticate() {
         byte[] token = TestTokens.forEver("u1", "").getBytes(StandardCharsets.US_ASCII);
         String offered = "likewise.bearer." + Base64.getUrlEncoder().withoutPadding().encodeToString(token);

@@ -57,6 +57,7 @@ final class VisitorCases {
                         .on(() -> TestNodes.withVisitors(TestNodes.VISITOR_KEY, 8, RateSettings.OFF))
                         .refused(403, "work-required"),
                 visit.named("a visitor of a foreign page")
+                        .on(TestNodes::withTokensAndVisitors)
                         .with("Origin", "https://evil.example")
                         .with("Sec-Fetch-Site", "cross-site")
                         .refused(403, "foreign-request"),

@@ -41,7 +41,8 @@ public record CommentSettings(
         @Setting(
                 name = "filter-url",
                 pattern =
-                        "https?://([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*|\\[[0-9A-Fa-f:]+])" + HostPort.OPTIONAL_PORT + "(/[A-Za-z0-9._~/-]*)?",
+                        "https?://([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*|\\[[0-9A-Fa-f:]+])"
+                                + HostPort.OPTIONAL_PORT + "(/[A-Za-z0-9._~/-]*)?",
                 expected = "like https://filter.example/check",
                 help = "Your service that lets pass, holds or refuses each comment; off without it.")
         Optional<String> filterUrl,

@@ -53,7 +53,8 @@ public record CorsOrigin(String text) {
         String ascii = IDN.toASCII(host).toLowerCase(Locale.ROOT);
         require(NAME.matcher(ascii).matches());
         if (ENDS_IN_NUMBER.matcher(ascii).matches()) {
-            require(NetUtil.isValidIpV4Address(ascii) && ascii.equals(AddressBlock.address(ascii).getHostAddress()));
+            require(NetUtil.isValidIpV4Address(ascii)
+                    && ascii.equals(AddressBlock.address(ascii).getHostAddress()));
         }
         return ascii;
     }

@@ -203,7 +203,9 @@ public final class NodeConfig {
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
         require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
         require(
-                !has("trusted-proxies") || !settings.access().believesNames() || settings.access().insecure(),
+                !has("trusted-proxies")
+                        || !settings.access().believesNames()
+                        || settings.access().insecure(),
                 "trusted-proxies",
                 "with auth jwt, auth visitor or --insecure, because under auth none every client of the proxy can act as"
                         + " any user");

@@ -208,7 +208,11 @@ final class Links implements AutoCloseable {
         if (settings.cellTokenFile().isPresent()) {
             headers.set(
                     HttpHeaderNames.AUTHORIZATION,
-                    "Bearer " + AdminTokens.read("cell-token-file", settings.cellTokenFile().get()).first());
+                    "Bearer "
+                            + AdminTokens.read(
+                                            "cell-token-file",
+                                            settings.cellTokenFile().get())
+                                    .first());
         }
         return headers;
     }

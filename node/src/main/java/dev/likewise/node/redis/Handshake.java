@@ -57,7 +57,8 @@ final class Handshake {
     /** False again when the token expires or is revoked. */
     boolean isAuthenticated() {
         return caller.trusted()
-                || (caller.has(SCOPE) && caller.whyInvalid(services.clock().millis()).isEmpty());
+                || (caller.has(SCOPE)
+                        && caller.whyInvalid(services.clock().millis()).isEmpty());
     }
 
     void requireAuthenticated() {

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CorsOriginTest {
     private static String effective(String origin) {
-        return NodeConfig.of("c", "eu", "eu-1", Path.of("data")).with("cors-origins", origin).effective().get("cors-origins");
+        return NodeConfig.of("c", "eu", "eu-1", Path.of("data"))
+                .with("cors-origins", origin)
+                .effective()
+                .get("cors-origins");
     }
 
     @ParameterizedTest

@@ -217,20 +217,24 @@ class NodeConfigTest {
                 .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
                 .withMessageStartingWith("jwt-jwks-file: k (expected: with jwt-audience");
         flags.put("jwt-audience", List.of("likes"));
-        assertThat(NodeConfig.parse(flags, Map.of()).settings().jwt().audience()).contains("likes");
+        assertThat(NodeConfig.parse(flags, Map.of()).settings().jwt().audience())
+                .contains("likes");
     }
 
     @Test
     void trustedProxiesNeedAuthenticationOrInsecure() {
         NodeConfig none = NodeConfig.of("c", "eu", "eu-1", dir);
 
-        for (NodeConfig open : List.of(none, none.with("auth", "none,visitor"), GatewayConfig.of("eu").shared())) {
+        for (NodeConfig open : List.of(
+                none, none.with("auth", "none,visitor"), GatewayConfig.of("eu").shared())) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> open.with("trusted-proxies", "127.0.0.1"))
-                    .withMessageStartingWith("trusted-proxies: 127.0.0.1 (expected: with auth jwt, auth visitor or --insecure");
+                    .withMessageStartingWith(
+                            "trusted-proxies: 127.0.0.1 (expected: with auth jwt, auth visitor or --insecure");
         }
         for (NodeConfig allowed : List.of(none.with("insecure", "true"), none.with("auth", "visitor"))) {
-            assertThat(allowed.with("trusted-proxies", "127.0.0.1").effective()).containsEntry("trusted-proxies", "127.0.0.1");
+            assertThat(allowed.with("trusted-proxies", "127.0.0.1").effective())
+                    .containsEntry("trusted-proxies", "127.0.0.1");
         }
     }
 

@@ -49,8 +49,10 @@ class GatewayRoutesTest {
                 config -> config.with("views-interval", "100ms").with("rate-comments-address", "1");
         first = cells.cell("a", settings, "us").get("us");
         second = cells.cell("b", settings, "us").get("us");
-        GatewayConfig config =
-                cells.config("us").with("insecure", "true").with("trusted-proxies", "127.0.0.1").with("count-cache", "1min");
+        GatewayConfig config = cells.config("us")
+                .with("insecure", "true")
+                .with("trusted-proxies", "127.0.0.1")
+                .with("count-cache", "1min");
         cells.gateway(config).close();
         gateway = Gateway.start(config, HttpSettings.of(config.shared()), () -> System.nanoTime() + AHEAD_NANOS.get());
         eventually(() -> assertThat(gateway.cells().nodes()).hasSize(2));

@@ -390,7 +390,8 @@ class GatewayTest {
         Files.writeString(ofNode, young);
 
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
+                .untilAsserted(
+                        () -> assertThat(stale.view().notReady().orElse("")).contains("401", "cell-token-file"));
         assertThat(like(stale, "p", "bob").status()).isEqualTo(503);
         assertThat(like(rotated, "p", "cy").status()).isEqualTo(201);
         assertThat(links).isNotEmpty().allMatch(CellLink::isUp);

@@ -45,7 +45,8 @@ class ForeignPageTest {
     void likeCountsOnlyFromAnAllowedPageAndALoopbackHost(String headers, int expected) {
         try (RunningNode node = start("cors-origins", "https://App.Example:443/")) {
             assertThat(status(node, LIKE, headers)).isEqualTo(expected);
-            assertThat(status(node, "GET /v1/me/likes/p?user=ann", "Host: localhost")).isEqualTo(expected == 201 ? 200 : 404);
+            assertThat(status(node, "GET /v1/me/likes/p?user=ann", "Host: localhost"))
+                    .isEqualTo(expected == 201 ? 200 : 404);
         }
     }
 
@@ -60,8 +61,10 @@ class ForeignPageTest {
     @Test
     void insecureAcceptsAnyHostButNoForeignOrigin() {
         try (RunningNode node = start("insecure", "true")) {
-            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: https://evil.example")).isEqualTo(403);
-            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: http://likewise:8080")).isEqualTo(201);
+            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: https://evil.example"))
+                    .isEqualTo(403);
+            assertThat(status(node, LIKE, "Host: likewise:8080|Origin: http://likewise:8080"))
+                    .isEqualTo(201);
         }
     }
 

@@ -101,14 +101,16 @@ class LiveAuthTest {
 
     @Test
     void foreignOriginIsRefusedAlthoughThePortAcceptsIt() {
-        assertThat(running.get("/v1/ping", "Origin", "https://evil.example").statusCode()).isLessThan(300);
+        assertThat(running.get("/v1/ping", "Origin", "https://evil.example").statusCode())
+                .isLessThan(300);
         assertThat(handshake("Origin: https://evil.example").status()).isEqualTo(403);
     }
 
     @Test
     void tokenInASubprotocolDoesNotAuthenticate() {
         byte[] token = TestTokens.forEver("u1", "").getBytes(StandardCharsets.US_ASCII);
-        String offered = "likewise.bearer." + Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+        String offered =
+                "likewise.bearer." + Base64.getUrlEncoder().withoutPadding().encodeToString(token);
         try (SocketClient client = SocketClient.to(running, "?user=u1", "likewise.v1", offered)) {
             assertThat(client.tap("like", "p", "k1").closeCode()).isEqualTo(4401);
             assertThat(client.isSilent()).isTrue();

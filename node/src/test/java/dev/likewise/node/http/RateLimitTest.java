@@ -34,7 +34,8 @@ class RateLimitTest {
 
     private void start(AuthSettings auth, Rate user, Rate address, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
-                .with("insecure", "true").with("trusted-proxies", proxies)
+                .with("insecure", "true")
+                .with("trusted-proxies", proxies)
                 .settings()
                 .access()
                 .trustedProxies();

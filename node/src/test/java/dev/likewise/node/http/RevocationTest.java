@@ -40,7 +40,8 @@ class RevocationTest {
 
     private void replaceKey(RunningNode node) throws IOException {
         Files.writeString(dir.resolve("secret"), "another secret of the required length");
-        await().until(() -> node.get("/v1/ping", "Authorization", "Bearer " + TOKEN).statusCode() == 401);
+        await().until(() ->
+                node.get("/v1/ping", "Authorization", "Bearer " + TOKEN).statusCode() == 401);
     }
 
     private static EventWatcher watch(RunningNode node, String path) {

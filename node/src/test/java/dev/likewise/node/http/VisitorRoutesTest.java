@@ -39,7 +39,8 @@ class VisitorRoutesTest {
 
     private static RunningNode limited(int burst, String... proxies) {
         List<AddressBlock> trusted = NodeConfig.of("c", "r", "n", Path.of("unused"))
-                .with("insecure", "true").with("trusted-proxies", proxies)
+                .with("insecure", "true")
+                .with("trusted-proxies", proxies)
                 .settings()
                 .access()
                 .trustedProxies();
@@ -76,7 +77,8 @@ class VisitorRoutesTest {
             int admitted = 0;
             for (int i = 0; i < 10_000; i++) {
                 // Without trusted-proxies, the header must not help.
-                client.send("POST /v1/visitors HTTP/1.1\r\nHost: localhost\r\nX-Forwarded-For: 10.0." + i % 256 + ".1\r\n\r\n");
+                client.send("POST /v1/visitors HTTP/1.1\r\nHost: localhost\r\nX-Forwarded-For: 10.0." + i % 256
+                        + ".1\r\n\r\n");
                 admitted += client.answer().status() == 201 ? 1 : 0;
             }
 

@@ -101,7 +101,8 @@ public final class Gateways implements CountWatch {
             if (forwarding == null) {
                 throw new ProblemException(ProblemType.NOT_READABLE, "the node starts").retryAfter(1);
             }
-            responder.respond(WebSocket.accept(request, Optional.empty(), new Link(request.caller()), CellFrames.MESSAGE_BYTES_MAX));
+            responder.respond(WebSocket.accept(
+                    request, Optional.empty(), new Link(request.caller()), CellFrames.MESSAGE_BYTES_MAX));
         });
     }
 

@@ -51,7 +51,8 @@ final class AdminTokenGate implements Gate, Identification {
         check(request);
         if (!isOpen(request)) {
             String given = BearerCredentials.tokenOf(request);
-            request.setCaller(OPERATOR_RIGHTS.revokedWhen(() -> !tokens.current().contains(given)));
+            request.setCaller(
+                    OPERATOR_RIGHTS.revokedWhen(() -> !tokens.current().contains(given)));
         }
         next.run();
     }

@@ -43,7 +43,8 @@ public final class Auth implements AutoCloseable {
         }
         if (settings.adminTokenFile().isPresent()) {
             Path file = settings.adminTokenFile().get();
-            WatchedFiles<AdminTokens> tokens = new WatchedFiles<>(List.of(file), () -> AdminTokens.read(ADMIN_SETTING, file));
+            WatchedFiles<AdminTokens> tokens =
+                    new WatchedFiles<>(List.of(file), () -> AdminTokens.read(ADMIN_SETTING, file));
             files.add(tokens);
             adminGate = Optional.of(new AdminTokenGate(tokens, counters));
         } else {
@@ -91,7 +92,7 @@ public final class Auth implements AutoCloseable {
                 .flatMap(Optional::stream)
                 .toList();
         return TokenCache.watching(
- files, () -> new TokenVerifier(settings.jwt(), settings.visitors()), clock, Ticker.systemTicker());
+                files, () -> new TokenVerifier(settings.jwt(), settings.visitors()), clock, Ticker.systemTicker());
     }
 
     /** Identifies the callers of the public port. */

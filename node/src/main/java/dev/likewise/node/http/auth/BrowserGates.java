@@ -5,7 +5,6 @@ import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Media;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.http.server.Request;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.net.InetSocketAddress;
 import java.util.Set;
@@ -36,7 +35,8 @@ public final class BrowserGates {
             }
             // A form cannot send DELETE. A foreign script needs a CORS preflight for it, which this port refuses.
             if (!request.isSafe() && !request.method().name().equals("DELETE")) {
-                (request.takesLines() ? Media.NDJSON : Media.JSON).require(request.header(HttpHeaderNames.CONTENT_TYPE));
+                (request.takesLines() ? Media.NDJSON : Media.JSON)
+                        .require(request.header(HttpHeaderNames.CONTENT_TYPE));
             }
         };
     }
@@ -58,7 +58,8 @@ public final class BrowserGates {
 
     /** The operator may have configured the port with another name for loopback, such as the machine's own. */
     private static boolean isLocal(String authority, InetSocketAddress address) {
-        return Cors.isLoopback(authority) || authority.replaceFirst(":[0-9]+$", "").equalsIgnoreCase(address.getHostString());
+        return Cors.isLoopback(authority)
+                || authority.replaceFirst(":[0-9]+$", "").equalsIgnoreCase(address.getHostString());
     }
 
     private static ProblemException foreignHost(String remedy) {

@@ -72,7 +72,8 @@ final class TokenCache {
      * @throws IOException if the files cannot be used
      */
     static WatchedFiles<TokenCache> watching(
-            List<Path> files, WatchedFiles.Maker<TokenVerifier> verifiers, Clock clock, Ticker ticker) throws IOException {
+            List<Path> files, WatchedFiles.Maker<TokenVerifier> verifiers, Clock clock, Ticker ticker)
+            throws IOException {
         AtomicReference<Set<String>> currentKeys = new AtomicReference<>();
         return new WatchedFiles<>(files, () -> {
             TokenVerifier verifier = verifiers.make();

@@ -79,7 +79,9 @@ public final class VisitorTokens {
         if (keys.stream().anyMatch(key -> key.length < KEY_BYTES)) {
             throw file.wrong("holds a key that is too short", null);
         }
-        fingerprints = keys.stream().map(key -> KeySet.fingerprint(file.setting(), key)).toList();
+        fingerprints = keys.stream()
+                .map(key -> KeySet.fingerprint(file.setting(), key))
+                .toList();
     }
 
     Stream<String> fingerprints() {

@@ -217,14 +217,22 @@ class TokenCacheTest {
 
         rewrite(jwksFile, new JWKSet(TestTokens.ec("e1")).toString());
         files.look();
-        assertThat(young.whyInvalid(clock.millis())).as("another key with the same id").isPresent();
+        assertThat(young.whyInvalid(clock.millis()))
+                .as("another key with the same id")
+                .isPresent();
     }
 
     @Test
     void visitorIsRevokedOnlyWhenItsOwnKeyIsRemoved() throws Exception {
-        Optional<AuthSettings.Visitors> visitors = Optional.of(new AuthSettings.Visitors(secretFile, false, 60_000, 0, false));
-        files = TokenCache.watching(List.of(secretFile), () -> new TokenVerifier(Optional.empty(), visitors), clock, clock);
-        String token = files.current().visitors().orElseThrow().issue(VisitorTokens.newVisitor(), clock.instant()).token();
+        Optional<AuthSettings.Visitors> visitors =
+                Optional.of(new AuthSettings.Visitors(secretFile, false, 60_000, 0, false));
+        files = TokenCache.watching(
+                List.of(secretFile), () -> new TokenVerifier(Optional.empty(), visitors), clock, clock);
+        String token = files.current()
+                .visitors()
+                .orElseThrow()
+                .issue(VisitorTokens.newVisitor(), clock.instant())
+                .token();
 
         rewrite(secretFile, OTHER_SECRET + "\n" + TestTokens.SECRET);
         files.look();

@@ -269,7 +269,9 @@ class TokenVerifierTest {
 
     @Test
     void tokenWithAnAudienceIsRejectedIfNoneIsConfigured() {
-        rejects(TestTokens.hs256(TestTokens.with("aud", "other-app")), "the token has an audience, but jwt-audience is not set");
+        rejects(
+                TestTokens.hs256(TestTokens.with("aud", "other-app")),
+                "the token has an audience, but jwt-audience is not set");
     }
 
     @Test

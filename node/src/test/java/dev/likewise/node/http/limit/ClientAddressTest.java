@@ -20,7 +20,8 @@ class ClientAddressTest {
 
     private static List<AddressBlock> blocks(String... blocks) {
         return NodeConfig.of("c", "eu", "eu-1", Path.of("d"))
-                .with("insecure", "true").with("trusted-proxies", blocks)
+                .with("insecure", "true")
+                .with("trusted-proxies", blocks)
                 .settings()
                 .access()
                 .trustedProxies();

@@ -197,11 +197,24 @@ public final class NodeConfig {
         boolean keys = has("jwt-secret-file") || has("jwt-jwks-file");
         require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
+        require(
+                has("jwt-audience") || !has("jwt-jwks-file"),
+                "jwt-jwks-file",
+                "with jwt-audience, because an identity provider signs the tokens of other applications with the same keys");
+        Stream.of("jwt-issuer", "jwt-audience")
+                .forEach(name -> require(!has(name) || settings.access().isJwt(), name, "with auth jwt"));
         checkVisitors();
         List<String> reactions = settings.comments().reactionNames();
         require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
         require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
+        require(
+                !has("trusted-proxies")
+                        || !settings.access().believesNames()
+                        || settings.access().insecure(),
+                "trusted-proxies",
+                "with auth jwt, auth visitor or --insecure, because under auth none every client of the proxy can act as"
+                        + " any user");
         loopback(settings.node().http(), "http", !settings.access().believesNames(), "auth jwt or auth visitor");
         loopback(settings.node().gossip(), "gossip", has("gossip-tls-cert-file"), "gossip-tls-cert-file");
         loopback(settings.node().admin(), "admin", has("admin-token-file"), "admin-token-file");

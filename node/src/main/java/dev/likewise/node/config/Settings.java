@@ -143,7 +143,7 @@ public record Settings(
 
             @Setting(
                     name = "advertise-http",
-                    pattern = "https?://[A-Za-z0-9.\\-\\[\\]:_]{1,255}",
+                    pattern = HostPort.BASE_URL,
                     expected = "like https://eu.example",
                     help = "The base URL at which clients reach this node, if it is not the http address.")
             Optional<String> advertiseHttp,
@@ -179,8 +179,9 @@ public record Settings(
             @Setting(
                     name = "admin-token-file",
                     expected = FILE,
-                    help = "A file with the token for the admin port: one line of 16 to 1024 printable characters"
-                            + " without spaces. Read again when it changes.")
+                    help = "A file with the token for the admin port: 16 to 1024 printable characters without"
+                            + " spaces. During a rotation, a second line holds another valid token. Read again when"
+                            + " it changes.")
             Optional<Path> adminTokenFile,
 
             @Setting(
@@ -217,22 +218,24 @@ public record Settings(
                     name = "trusted-proxies",
                     expected = "an address, or a block like 10.0.0.0/8",
                     help = "Proxies whose X-Forwarded-For is believed. The client's address is the last one in it"
-                            + " that is no trusted proxy.")
+                            + " that is no trusted proxy. Under auth none this needs insecure.")
             List<AddressBlock> trustedProxies,
 
             @Setting(
                     name = "cors-origins",
-                    pattern = "\\*|localhost|https?://[A-Za-z0-9.\\-\\[\\]:]{1,255}",
-                    expected = "*, localhost, or like https://app.example",
+                    expected = "*, localhost, or an origin like https://app.example without a path or wildcard;"
+                            + " if a host with non-ASCII letters is refused, write it in Punycode",
                     help = "Web origins whose pages may call the public port from a browser. localhost means"
-                            + " every origin on the browser's own machine.")
-            List<String> corsOrigins,
+                            + " every origin on the browser's own machine. Case, a default port and a trailing slash do not"
+                            + " matter.")
+            List<CorsOrigin> corsOrigins,
 
             @Setting(
                     name = "insecure",
                     value = "false",
-                    help = "Listen on addresses other than loopback without the protection that they need."
-                            + " Everyone who reaches them can then do everything.")
+                    help = "Listen on addresses other than loopback without the protection that they need,"
+                            + " and under auth none accept any Host and trusted-proxies. Everyone who reaches the"
+                            + " ports can then do everything.")
             boolean insecure,
 
             @Setting(name = "chaos", value = "false", help = "Let the admin port put faults on links, clock and disk.")
@@ -266,7 +269,7 @@ public record Settings(
                     name = "jwt-jwks-file",
                     expected = FILE,
                     help = "A JWK set with the keys of tokens: RSA of 2048 bits or more for RS256, P-256 for"
-                            + " ES256, oct for HS256. Read again when it changes.")
+                            + " ES256, oct for HS256. Needs jwt-audience. Read again when it changes.")
             Optional<Path> jwksFile,
 
             @Setting(
@@ -278,9 +281,9 @@ public record Settings(
 
             @Setting(
                     name = "jwt-audience",
-                    pattern = WORD,
-                    expected = WORD_EXPECTED,
-                    help = "The value that aud must have, or contain.")
+                    pattern = "[^\\s,]{1,255}",
+                    expected = "one name of 1 to 255 characters without spaces or commas",
+                    help = "The value that aud must have, or contain. Without it, tokens that have aud are refused.")
             Optional<String> audience,
 
             @Setting(

@@ -5,7 +5,7 @@ import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.auth.Auth;
-import dev.likewise.node.http.auth.LoopbackGate;
+import dev.likewise.node.http.auth.BrowserGates;
 import dev.likewise.node.http.likes.Filter;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
@@ -14,7 +14,7 @@ import dev.likewise.node.http.live.LiveApi;
 import dev.likewise.node.http.live.LiveHub;
 import dev.likewise.node.http.server.Cors;
 import dev.likewise.node.http.server.Dispatcher;
-import dev.likewise.node.http.server.Dispatcher.Identification;
+import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.Dispatcher.Mount;
 import dev.likewise.node.http.server.HeaderBlock;
 import dev.likewise.node.http.server.HttpServer;
@@ -127,7 +127,6 @@ public final class NodeHttp implements AutoCloseable {
         }
         HttpServer admin = null;
         try {
-            boolean loopback = settings.admin().getAddress().isLoopbackAddress();
             admin = serve(
                     loops,
                     "admin",
@@ -136,8 +135,8 @@ public final class NodeHttp implements AutoCloseable {
                     settings.adminBudgets(),
                     new Dispatcher(
                             new Router(role.adminRoutes()),
-                            auth.adminGate().orElseGet(() -> new LoopbackGate(loopback)),
-                            Identification.OPERATOR,
+                            auth.adminGate().orElseGet(() -> BrowserGates.ofAdminPort(settings.admin())),
+                            auth.operators(),
                             Cors.NONE,
                             settings.limits(),
                             pool,
@@ -156,7 +155,7 @@ public final class NodeHttp implements AutoCloseable {
                             new Router(with(
                                     with(publicRoutes(settings, cors), role.routesForGateways()),
                                     neighbours.map(this::developmentRoutes).orElse(List.of()))),
-                            rates.gate(),
+                            rates.gate().and(browserGate(settings, cors)),
                             rates.users(auth.credentials()),
                             cors,
                             settings.limits(),
@@ -190,6 +189,13 @@ public final class NodeHttp implements AutoCloseable {
                 TlsKeyPair.read(tls.get());
             }
         }
+    }
+
+    /** Tokens need no such gate, because a browser never adds them to the requests of a foreign page. */
+    private static Gate browserGate(HttpSettings settings, Cors cors) {
+        return settings.auth().needsTokens()
+                ? Gate.OPEN
+                : BrowserGates.ofPublicPort(settings.http(), cors, settings.insecure());
     }
 
     private static HttpServer serve(

@@ -97,11 +97,18 @@ class NodeConfigTest {
                     auth | jwt | auth: jwt (expected: with jwt-secret-file or jwt-jwks-file)
                     jwt-secret-file | s | auth: none (expected: jwt, as there is a file with keys of tokens)
                     jwt-issuer | a b | jwt-issuer: 'a b' in --jwt-issuer (expected: 1 to 255 characters without spaces)
+                    jwt-issuer | a | jwt-issuer: a (expected: with auth jwt)
+                    jwt-audience | a | jwt-audience: a (expected: with auth jwt)
+                    jwt-audience | a,b | jwt-audience: 'a,b' in --jwt-audience (expected: one name of 1 to 255 characters without spaces or commas)
                     jwt-leeway | 1h | jwt-leeway: '1h' in --jwt-leeway (expected: a duration from 0ms to 10min)
                     rate-user | -1 | rate-user: '-1' in --rate-user (expected: 0 to 1000000)
                     rate-address-burst | 0 | rate-address-burst: '0' in --rate-address-burst (expected: 1 to 1000000)
                     trusted-proxies | proxy.example | trusted-proxies: 'proxy.example' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
                     trusted-proxies | 10.0.0.1/8 | trusted-proxies: '10.0.0.1/8' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
+                    trusted-proxies | 0.0.0.0 | trusted-proxies: '0.0.0.0' in --trusted-proxies (expected: an address, or a block like 10.0.0.0/8)
+                    advertise-http | http://a:65536 | advertise-http: 'http://a:65536' in --advertise-http (expected: like https://eu.example)
+                    advertise-http | http://::1 | advertise-http: 'http://::1' in --advertise-http (expected: like https://eu.example)
+                    filter-url | http://a:0/f | filter-url: 'http://a:0/f' in --filter-url (expected: like https://filter.example/check)
                     likers-visibility | nobody | likers-visibility: 'nobody' in --likers-visibility (expected: everyone or users or scope)
                     http | 0.0.0.0:8080 | http: 0.0.0.0:8080 (expected: a loopback address; others need auth jwt or auth visitor, or --insecure)
                     gossip | 0.0.0.0:9080 | gossip: 0.0.0.0:9080 (expected: a loopback address; others need gossip-tls-cert-file, or --insecure)
@@ -201,6 +208,37 @@ class NodeConfigTest {
     }
 
     @Test
+    void keySetRequiresAnAudience() {
+        Map<String, List<String>> flags = new TreeMap<>(LEAST);
+        flags.put("auth", List.of("jwt"));
+        flags.put("jwt-jwks-file", List.of("k"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.parse(flags, Map.of()))
+                .withMessageStartingWith("jwt-jwks-file: k (expected: with jwt-audience");
+        flags.put("jwt-audience", List.of("likes"));
+        assertThat(NodeConfig.parse(flags, Map.of()).settings().jwt().audience())
+                .contains("likes");
+    }
+
+    @Test
+    void trustedProxiesNeedAuthenticationOrInsecure() {
+        NodeConfig none = NodeConfig.of("c", "eu", "eu-1", dir);
+
+        for (NodeConfig open : List.of(
+                none, none.with("auth", "none,visitor"), GatewayConfig.of("eu").shared())) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> open.with("trusted-proxies", "127.0.0.1"))
+                    .withMessageStartingWith(
+                            "trusted-proxies: 127.0.0.1 (expected: with auth jwt, auth visitor or --insecure");
+        }
+        for (NodeConfig allowed : List.of(none.with("insecure", "true"), none.with("auth", "visitor"))) {
+            assertThat(allowed.with("trusted-proxies", "127.0.0.1").effective())
+                    .containsEntry("trusted-proxies", "127.0.0.1");
+        }
+    }
+
+    @Test
     void otherAddressesAreTakenWhereTokensAreAskedFor() {
         Map<String, List<String>> flags = new TreeMap<>(LEAST);
         flags.put("auth", List.of("jwt"));
@@ -250,7 +288,7 @@ class NodeConfigTest {
         assertThat(asked.settings().access().addressPerSecond()).isZero();
 
         flags.put("auth", List.of("jwt"));
-        flags.put("jwt-jwks-file", List.of("k"));
+        flags.put("jwt-secret-file", List.of("k"));
         NodeConfig jwt = NodeConfig.parse(flags, Map.of());
         assertThat(jwt.settings().access().userPerSecond()).isEqualTo(20);
         assertThat(jwt.settings().access().addressPerSecond()).isEqualTo(200);

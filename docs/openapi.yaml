@@ -3534,7 +3534,9 @@ components:
           description: the shard of the key
           type: integer
     Id:
-      description: 1 to 128 bytes of UTF-8 without control characters
+      description: >-
+        1 to 128 bytes of UTF-8 without control characters. A request must not use a reserved id: U+10FFFF, or one that
+        begins with `~`, lowercase letters and a colon. Only back ends and operators may name a visitor as a user.
       type: string
       minLength: 1
       maxLength: 128

@@ -1,4 +1,4 @@
-/** The id of a post: 1 to 128 bytes of UTF-8, without control characters. A number stands for its digits. */
+/** The id of a post: 1 to 128 bytes of UTF-8, without control characters, and not reserved like `~name:…`. A number stands for its digits. */
 export type PostId = string | number;
 
 /** Why a tap was taken back, or why an id is not valid. Problems from a node follow RFC 9457. */

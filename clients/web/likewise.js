@@ -152,6 +152,7 @@ function parsed(data) {
 function idFault(id) {
   if (/[\0-\x1f\x7f-\x9f]/.test(id)) return 'post: holds a control character';
   if (/\p{Surrogate}/u.test(id)) return 'post: not valid Unicode (half a character is left where a text was cut)';
+  if (/^~[a-z]+:|^\u{10ffff}$/u.test(id)) return 'post: a reserved id';
   const bytes = new TextEncoder().encode(id).length;
   return bytes > 0 && bytes <= 128 ? null : `post: ${bytes} bytes of UTF-8 (expected: 1 to 128)`;
 }

@@ -2,8 +2,15 @@ package dev.likewise.crdt;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.regex.Pattern;
 
-/** The rules for subject and member ids, and their sort order. */
+/**
+ * The rules for subject and member ids, and their sort order.
+ *
+ * <p>Likewise gives some ids a meaning of its own, so clients must not choose them. These <i>reserved</i> ids are {@link
+ * Relation#UNKNOWN_LIKERS} and all ids that begin with a tilde, lowercase ASCII letters and a colon, such as {@link
+ * Relation#COMMENT_PREFIX} and {@link Relation#VISITOR_PREFIX}.
+ */
 public final class Ids {
     /** The longest id, in bytes of UTF-8. */
     public static final int MAX_BYTES = 128;
@@ -14,10 +21,42 @@ public final class Ids {
      */
     public static final Comparator<String> UTF8_ORDER = Ids::compareUtf8;
 
+    private static final Pattern RESERVED_PREFIX = Pattern.compile("~[a-z]+:");
+    private static final Pattern VISITOR = Pattern.compile(Relation.VISITOR_PREFIX + "[!-~]+");
+
     private Ids() {}
 
     /**
-     * Checks one id.
+     * Checks the id of a post or an account that comes from a client.
+     *
+     * @param what names the id in the message, for instance {@code "post"}
+     * @return the id itself
+     * @throws IllegalArgumentException if it fails {@link #check} or is reserved
+     */
+    public static String checkUnreserved(String what, String id) {
+        check(what, id);
+        if (id.equals(Relation.UNKNOWN_LIKERS)) {
+            throw new IllegalArgumentException(what + ": U+10FFFF is reserved (expected: another id)");
+        }
+        if (id.charAt(0) == '~' && RESERVED_PREFIX.matcher(id).lookingAt()) {
+            throw new IllegalArgumentException(
+                    what + ": a reserved id (expected: one that does not begin with ~, lowercase letters and a colon)");
+        }
+        return id;
+    }
+
+    /**
+     * As {@link #checkUnreserved}, but also accepts the id of a visitor. For operators and back ends, which may refer to
+     * any user.
+     */
+    public static String checkAccountOrVisitor(String what, String id) {
+        return id.startsWith(Relation.VISITOR_PREFIX) && VISITOR.matcher(id).matches()
+                ? check(what, id)
+                : checkUnreserved(what, id);
+    }
+
+    /**
+     * Checks that an id can be stored. This accepts reserved ids, so it is not enough for input from clients.
      *
      * @param what names the id in the message, for instance {@code "post"}
      * @return the id itself

@@ -60,6 +60,30 @@ class IdsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Ids.check("post", "👍".repeat(33)));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"~comment:", "~comment:1", "~wrote:1", "~visitor:", "~visitor:é", "~x:", "\uDBFF\uDFFF"})
+    void reservedIdsCanBeStoredButNotChosenByClients(String id) {
+        assertThat(Ids.check("post", id)).isEqualTo(id);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Ids.checkUnreserved("post", id))
+                .withMessageContaining("reserved");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Ids.checkAccountOrVisitor("user", id))
+                .withMessageContaining("reserved");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"~", "~:", "~ann/a:b", "~Comment:1", "~~comment:", " ~comment:", "a\uDBFF\uDFFF"})
+    void lookAlikesOfReservedIdsAreOrdinaryIds(String id) {
+        assertThat(Ids.checkUnreserved("post", id)).isEqualTo(id);
+    }
+
+    @Test
+    void aVisitorIsAUserButNeitherAnAccountNorAPost() {
+        assertThat(Ids.checkAccountOrVisitor("user", "~visitor:x")).isEqualTo("~visitor:x");
+        assertThatIllegalArgumentException().isThrownBy(() -> Ids.checkUnreserved("post", "~visitor:x"));
+    }
+
     @Test
     void anEmptyIdIsRefused() {
         assertThatIllegalArgumentException()

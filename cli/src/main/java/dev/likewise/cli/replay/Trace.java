@@ -212,8 +212,8 @@ final class Trace {
                 throw bad("action: '" + fields[3] + "' (expected: like or unlike)");
             }
             try {
-                Ids.check("user", fields[1]);
-                Ids.check("post", fields[2]);
+                Ids.checkUnreserved("user", fields[1]);
+                Ids.checkUnreserved("post", fields[2]);
             } catch (IllegalArgumentException e) {
                 throw bad(e.getMessage());
             }

@@ -14,6 +14,7 @@ import dev.likewise.node.http.server.Dispatcher;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
@@ -119,8 +120,8 @@ public final class ForGateways {
 
     private static Map<String, String> forEachPost(Request request, Function<String, Optional<String>> answer) {
         Map<String, String> answers = new HashMap<>();
-        for (String post : JsonFields.read(request.body()).ids(POSTS, Integer.MAX_VALUE)) {
-            answer.apply(post).ifPresent(text -> answers.put(post, text));
+        for (String post : JsonFields.read(request.body()).strings(POSTS, Integer.MAX_VALUE)) {
+            answer.apply(Query.checkedInternalId(POSTS, post)).ifPresent(text -> answers.put(post, text));
         }
         return answers;
     }

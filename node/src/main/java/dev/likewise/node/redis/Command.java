@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -147,7 +148,7 @@ final class Command {
     }
 
     Subject post(int index) {
-        return Subject.post(id("post", word(index)));
+        return Subject.post(postId(word(index)));
     }
 
     /** The registers that a command of the form {@code VERB post user...} names. */
@@ -155,19 +156,29 @@ final class Command {
         Subject post = post(1);
         List<RegisterKey> keys = new ArrayList<>(size() - 2);
         for (int i = 2; i < size(); i++) {
-            keys.add(new RegisterKey(post, id("user", word(i))));
+            keys.add(new RegisterKey(post, userId(word(i))));
         }
         return keys;
     }
 
+    /** @throws RedisError if the word is not the id of a post; see {@link Ids#checkUnreserved} */
+    static String postId(String word) {
+        return id(Ids::checkUnreserved, "post", word);
+    }
+
+    /** @throws RedisError if the word is not the id of a user; see {@link Ids#checkAccountOrVisitor} */
+    static String userId(String word) {
+        return id(Ids::checkAccountOrVisitor, "user", word);
+    }
+
     /** Decodes strictly, because two different words must never become one id. */
-    static String id(String what, String word) {
+    private static String id(BinaryOperator<String> rule, String what, String word) {
         try {
             if (isAscii(word)) {
-                return Ids.check(what, word);
+                return rule.apply(what, word);
             }
             ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(word);
-            return Ids.check(
+            return rule.apply(
                     what, StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
         } catch (CharacterCodingException e) {
             throw new RedisError("ERR " + what + ": is not UTF-8");

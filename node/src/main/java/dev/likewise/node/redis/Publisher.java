@@ -65,7 +65,7 @@ final class Publisher implements CountWatch, AutoCloseable {
         if (!channel.startsWith(PREFIX)) {
             throw new RedisError("ERR no such channel (expected: " + PREFIX + " and a post)");
         }
-        return Command.id("post", channel.substring(PREFIX.length()));
+        return Command.postId(channel.substring(PREFIX.length()));
     }
 
     /** Starts or stops to give the counts of one channel to a subscriber. */
@@ -126,26 +126,19 @@ final class Publisher implements CountWatch, AutoCloseable {
         }
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();
-        Map<Subscriber, List<Count>> ofComments = new HashMap<>();
         List<String> posts = List.copyOf(changed);
         reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
         for (String post : posts) {
             String text = read(post);
             if (text != null) {
                 Count count = new Count(PREFIX + Command.wordOf(post), text);
-                // A client with a pattern expects posts. So the likes of a comment go only to clients that name them.
-                boolean ofComment = Subject.post(post).isLikesOfComment();
-                if (!ofComment) {
-                    all.add(count);
-                }
+                all.add(count);
                 for (Subscriber subscriber : byPost.getOrDefault(post, Set.of())) {
-                    (ofComment ? ofComments : messages)
-                            .computeIfAbsent(subscriber, first -> new ArrayList<>())
+                    messages.computeIfAbsent(subscriber, first -> new ArrayList<>())
                             .add(count);
                 }
             }
         }
-        ofComments.forEach(Subscriber::deliver);
         if (!all.isEmpty()) {
             byPattern.forEach(subscriber -> messages.put(subscriber, all));
             messages.forEach(Subscriber::deliver);

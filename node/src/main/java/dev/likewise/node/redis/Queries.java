@@ -136,8 +136,7 @@ final class Queries {
             }
         }
         List<String> found = likers(from, size + 1, caller, reader);
-        long next =
-                found.size() > size ? cursor(new Position(from.post(), Command.id("user", found.get(size - 1)))) : 0;
+        long next = found.size() > size ? cursor(new Position(from.post(), Command.userId(found.get(size - 1)))) : 0;
         return List.of(
                 Long.toString(next),
                 found.stream().limit(size).filter(pattern::matches).toList());

@@ -36,6 +36,11 @@ final class VisitorCases {
         }
     }
 
+    /** {@link #VISITOR} likes a post. */
+    static void like(RunningNode running, String post) {
+        running.call("PUT", running.uri("/v1/me/likes/" + post), "", "Authorization", "Bearer " + TOKEN);
+    }
+
     static Stream<ApiCase> all() {
         ApiCase visit = ApiCase.of("a new visitor", "POST", "/v1/visitors", "/v1/visitors")
                 .on(TestNodes::withVisitors)
@@ -44,7 +49,7 @@ final class VisitorCases {
                 .gives(201);
         ApiCase adopt = ApiCase.of("an adoption", "POST", "/v1/me/adopt", "/v1/me/adopt?user=u1")
                 .on(TestNodes::withVisitors)
-                .after(running -> running.like("p1", VISITOR))
+                .after(running -> like(running, "p1"))
                 .with("X-User-Id", "u1")
                 .with("Likewise-Session", Givens.EMPTY_SESSION)
                 .sendingJson("{\"visitor_token\":\"" + TOKEN + "\",\"visitor_session\":\"\",\"posts\":[\"p1\"]}");

@@ -238,8 +238,8 @@ class VisitorRoutesTest {
     @ValueSource(ints = {1, 2, 3, 4})
     void anAdoptionThatBreaksOffLosesNothingAndTheNextOneEndsIt(int writes) {
         try (RunningNode node = TestNodes.withVisitors()) {
-            node.like("a", VISITOR);
-            node.like("b", VISITOR);
+            VisitorCases.like(node, "a");
+            VisitorCases.like(node, "b");
             AtomicInteger left = new AtomicInteger(writes);
             node.node.deliverBy((tap, completion) -> {
                 if (left.decrementAndGet() == 0) {

@@ -127,7 +127,8 @@ class JedisTest {
             JedisPubSub listener = new JedisPubSub() {
                 @Override
                 public void onPSubscribe(String pattern, int subscriptions) {
-                    us.sadd("~comment:c", "ann");
+                    TestCluster.tap(cluster.get("us"), "~comment:c", "ann", true)
+                            .join();
                     us.sadd("p", "ann");
                 }
 

@@ -113,6 +113,9 @@ public record DumpLine(
             throw new IllegalArgumentException("setting_value: too long, or not valid Unicode (expected: up to "
                     + VALUE_CHARS_MAX + " characters)");
         }
+        if (user.equals(Relation.UNKNOWN_LIKERS)) {
+            throw new IllegalArgumentException("user: U+10FFFF is reserved (for unknown likers, give a base_count)");
+        }
         if (named == null) {
             checkId("post", post, true);
             checkId("user", user, baseCount == NO_BASE);
@@ -126,9 +129,6 @@ public record DumpLine(
                 throw new IllegalArgumentException(e.getMessage(), e);
             }
         }
-        if (user.equals(Relation.UNKNOWN_LIKERS)) {
-            throw new IllegalArgumentException("user: U+10FFFF is reserved (for unknown likers, give a base_count)");
-        }
         if (dateMicros < 0 || dateMicros > HybridTimestamp.MAX_MICROS) {
             throw new IllegalArgumentException("date: missing or out of range (expected: 1970 or later, until now)");
         }
@@ -139,8 +139,10 @@ public record DumpLine(
             throw new IllegalArgumentException(
                     name + (wanted ? ": missing" : ": must be empty with this base count or setting"));
         }
-        if (wanted) {
-            Ids.check(name, id);
+        if (wanted && name.equals("user")) {
+            Ids.checkAccountOrVisitor(name, id);
+        } else if (wanted) {
+            Ids.checkUnreserved(name, id);
         }
     }
 
@@ -158,7 +160,7 @@ public record DumpLine(
         Optional<DumpLine> line = key.isBase()
                 ? Optional.empty()
                 : DumpSetting.of(key.subject()).flatMap(setting -> setting.line(change, places));
-        if (line.isPresent() || key.subject().relation() != Relation.LIKE) {
+        if (line.isPresent() || !key.subject().isLikesOfPost()) {
             return line;
         }
         String post = key.subject().id();

@@ -61,7 +61,7 @@ final class DumpValues {
                 return new Written(Comment.DELETED, parent, Body.FINAL);
             }
             String text = CommentsApi.plainText(TEXT, fields.text(TEXT), Comment.TEXT_BYTES_MAX);
-            String mention = fields.has(MENTION) ? Ids.check(MENTION, fields.text(MENTION)) : "";
+            String mention = fields.has(MENTION) ? Ids.checkUnreserved(MENTION, fields.text(MENTION)) : "";
             long edited = fields.integer(EDITED, 0);
             long rank = fields.integer(RANK, 1);
             require(!author.isEmpty(), "user: missing");

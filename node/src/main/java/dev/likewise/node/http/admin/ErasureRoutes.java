@@ -1,11 +1,11 @@
 package dev.likewise.node.http.admin;
 
-import dev.likewise.crdt.Relation;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.Erasures;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -27,12 +27,9 @@ record ErasureRoutes(Erasures erasures) {
     void order(Request request, Responder responder) {
         JsonFields fields = JsonFields.read(request.body());
         fields.requireOnly(Set.of(USERS, POSTS, DRY_RUN));
-        List<String> users = fields.ids(USERS, Erasures.ORDERS_MAX);
-        if (users.contains(Relation.UNKNOWN_LIKERS)) {
-            throw ProblemException.field(USERS, USERS + ": U+10FFFF is no user, it holds the base counts");
-        }
         List<Erasure> all = new ArrayList<>();
-        users.forEach(user -> all.add(new Erasure(Erasure.Kind.USER, user)));
+        fields.strings(USERS, Erasures.ORDERS_MAX)
+                .forEach(user -> all.add(new Erasure(Erasure.Kind.USER, Query.checkedAccountOrVisitor(USERS, user))));
         fields.ids(POSTS, Erasures.ORDERS_MAX).forEach(post -> all.add(new Erasure(Erasure.Kind.POST, post)));
         if (all.isEmpty()) {
             throw ProblemException.field(USERS, "users, posts: both are empty (expected: at least one id)");

@@ -148,11 +148,8 @@ public final class AudienceApi implements AutoCloseable {
                 json.requireOnly(FIELDS);
                 post = Query.checkedId("post", json.text("post"));
                 viewer = json.has("viewer") || request.caller().user() == null
-                        ? Query.checkedId("viewer", json.text("viewer"))
+                        ? Query.checkedAccountOrVisitor("viewer", json.text("viewer"))
                         : request.caller().user();
-                if (Subject.post(post).isLikesOfComment()) {
-                    throw ProblemException.field("post", "post: the id of a comment (expected: a post)");
-                }
             } catch (ProblemException wrong) {
                 throw ProblemException.field("body", "line " + number + ": " + wrong.getMessage());
             }

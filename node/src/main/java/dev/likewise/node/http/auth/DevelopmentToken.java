@@ -36,7 +36,7 @@ public record DevelopmentToken(
     /** @throws IllegalArgumentException if no node would accept the token; the message is one sentence */
     public DevelopmentToken {
         scopes = List.copyOf(scopes);
-        Ids.check("user", user);
+        Ids.checkUnreserved("user", user);
         for (String scope : scopes) {
             if (!scope.matches("[!#-\\[\\]-~]+")) {
                 throw new IllegalArgumentException(

@@ -169,7 +169,7 @@ final class TokenVerifier {
             throw RejectedToken.of("the sub of the token is reserved for visitors");
         }
         try {
-            return Ids.check("sub", user);
+            return Ids.checkUnreserved("sub", user);
         } catch (IllegalArgumentException e) {
             throw RejectedToken.of("the sub of the token is no user id");
         }

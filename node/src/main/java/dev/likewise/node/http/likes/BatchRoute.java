@@ -172,7 +172,7 @@ final class BatchRoute implements Route {
 
         private TapRequest tap(JsonFields json, long arrivedAfter) {
             json.requireOnly(FIELDS);
-            String user = Query.checkedId("user", json.text("user"));
+            String user = Query.checkedAccountOrVisitor("user", json.text("user"));
             String post = Query.checkedId("post", json.text("post"));
             json.require("action");
             boolean like = json.oneOf("action", "", "like", "unlike").equals("like");

@@ -190,7 +190,7 @@ public final class Forwarding {
         Forward request = visit.request();
         VisitReply reply = new VisitReply(visit, server.nextLoop());
         reply.guard(() -> {
-            String user = Query.checkedId("user", request.getUser());
+            String user = Query.checkedInternalId("user", request.getUser());
             taps.requireOwn(user);
             rates.countUser(user);
             if (request.hasTap()) {
@@ -228,7 +228,7 @@ public final class Forwarding {
     }
 
     private static TapRequest tap(String user, ForwardedTap got, long transitMicros, Fence fence) {
-        return tap(RegisterKey.like(Query.checkedId("post", got.getPost()), user), got, transitMicros, fence);
+        return tap(RegisterKey.like(Query.checkedInternalId("post", got.getPost()), user), got, transitMicros, fence);
     }
 
     private static TapRequest tap(RegisterKey written, ForwardedTap got, long transitMicros, Fence fence) {
@@ -274,14 +274,14 @@ public final class Forwarding {
 
     /** Takes a gateway's tap, as if a client had sent it to this node. The gateway has asked the filter. */
     public void serveTap(Forward call, Fence fence, Relay gateway) {
-        String user = Query.checkedId("user", call.getUser());
+        String user = Query.checkedInternalId("user", call.getUser());
         rates.countUser(user);
         taps.takeAtHome(tap(user, call.getTap(), 0, fence), new RelayReply(call, gateway));
     }
 
     /** Runs a route of the public port for a gateway. */
     public void serveRequest(Forward call, Relay gateway) {
-        String user = call.getUser().isEmpty() ? null : Query.checkedId("user", call.getUser());
+        String user = call.getUser().isEmpty() ? null : Query.checkedInternalId("user", call.getUser());
         server.runForwarded(user, call.getRead(), new RelayReply(call, gateway));
     }
 

@@ -11,6 +11,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.http.server.Json;
+import dev.likewise.node.http.server.Query;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -112,7 +113,8 @@ final class InspectRoutes {
 
     /** {@code GET /v1/posts/{post}/edges/{user}}: the register of one like, as this node holds it. */
     void register(Request request, Responder responder) {
-        RegisterKey key = RegisterKey.like(request.pathId("post"), request.pathId("user"));
+        RegisterKey key = RegisterKey.like(
+                request.pathId("post"), Query.checkedAccountOrVisitor("user", request.pathText("user")));
         services.taps().requireOwn(key);
         services.credentials().requireScope(request, SCOPE);
         services.respondFromDisk(

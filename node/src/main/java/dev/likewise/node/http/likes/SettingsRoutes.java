@@ -3,11 +3,9 @@ package dev.likewise.node.http.likes;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
-import dev.likewise.node.http.auth.VisitorTokens;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
-import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -47,10 +45,6 @@ final class SettingsRoutes {
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(AUTHOR, HIDE_COUNT));
         Optional<String> author = body.idOrNull(AUTHOR);
-        if (author.filter(VisitorTokens::isVisitor).isPresent()) {
-            throw ProblemException.field(
-                    AUTHOR, "author: a visitor, whose id must not be public (expected: an account)");
-        }
         body.require(HIDE_COUNT);
         boolean hide = body.flag(HIDE_COUNT, false);
         // Without the lock, two requests could each remove the other's author.

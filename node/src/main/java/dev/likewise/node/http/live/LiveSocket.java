@@ -156,7 +156,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private static String idOf(byte[] text) {
         try {
             JsonFields message = JsonFields.read("message", text);
-            return message.has("id") ? Query.checkedId("id", message.text("id")) : null;
+            return message.has("id") ? Query.checkedInternalId("id", message.text("id")) : null;
         } catch (ProblemException e) {
             return null;
         }

@@ -191,15 +191,20 @@ public final class JsonFields {
         throw ProblemException.field(name, name + ": neither true nor false");
     }
 
-    /** An array of at most {@code max} ids; empty if the member is missing. */
+    /** An array of at most {@code max} ids that pass {@link Query#checkedId}; empty if the member is missing. */
     public List<String> ids(String name, int max) {
+        return strings(name, max).stream().map(id -> Query.checkedId(name, id)).toList();
+    }
+
+    /** An array of at most {@code max} unchecked strings; empty if the member is missing. */
+    public List<String> strings(String name, int max) {
         if (!(values.getOrDefault(name, List.of()) instanceof List<?> list)) {
             throw ProblemException.field(name, name + ": not an array of strings");
         }
         if (list.size() > max) {
             throw ProblemException.field(name, name + ": " + list.size() + " of them (expected: at most " + max + ")");
         }
-        return list.stream().map(id -> Query.checkedId(name, (String) id)).toList();
+        return list.stream().map(String.class::cast).toList();
     }
 
     /** A whole number that fits a {@code long}. */

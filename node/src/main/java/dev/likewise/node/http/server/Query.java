@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 
 /**
  * The query of a request, parsed only when a route asks. It has the encoding of forms, because client libraries
@@ -149,13 +150,36 @@ public final class Query {
     }
 
     /**
-     * Returns an id that passes {@link Ids#check}.
+     * Turns text from a client into the id of a post or an account. All accessors for ids in paths, queries and bodies
+     * end here.
      *
-     * @throws ProblemException 400 if it does not pass
+     * @throws ProblemException 400 if it fails {@link Ids#checkUnreserved}
      */
     public static String checkedId(String field, String id) {
+        return checked(Ids::checkUnreserved, field, id);
+    }
+
+    /**
+     * The id of a user whom an operator or a back end refers to.
+     *
+     * @throws ProblemException 400 if it fails {@link Ids#checkAccountOrVisitor}
+     */
+    public static String checkedAccountOrVisitor(String field, String id) {
+        return checked(Ids::checkAccountOrVisitor, field, id);
+    }
+
+    /**
+     * An id that may be reserved, because a sibling or a gateway has sent it, or because it names no post or user.
+     *
+     * @throws ProblemException 400 if it fails {@link Ids#check}
+     */
+    public static String checkedInternalId(String field, String id) {
+        return checked(Ids::check, field, id);
+    }
+
+    private static String checked(BinaryOperator<String> rule, String field, String id) {
         try {
-            return Ids.check(field, id);
+            return rule.apply(field, id);
         } catch (IllegalArgumentException e) {
             throw ProblemException.field(field, e.getMessage());
         }

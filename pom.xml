@@ -59,6 +59,7 @@
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.13</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <re2j.version>1.8</re2j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -199,6 +200,11 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

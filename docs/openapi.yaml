@@ -724,7 +724,8 @@ paths:
       summary: Move a visitor's likes to the user's account.
       description: |
         Repeat the request while `more` is true, and after each 503. A repeated request does no harm. If another account
-        has adopted the visitor, `adopted` is 0. The answer is 404 unless `auth` has `visitor`.
+        has adopted the visitor, `adopted` is 0. A like that the filter hook refuses or holds stays with the visitor.
+        The answer is 404 unless `auth` has `visitor`.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -1146,6 +1147,8 @@ paths:
           $ref: "#/components/responses/PostReactions"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "409":
           $ref: "#/components/responses/Conflict"
         "503":
@@ -1205,6 +1208,8 @@ paths:
           $ref: "#/components/responses/Share"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -1259,6 +1264,8 @@ paths:
           $ref: "#/components/responses/Save"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:

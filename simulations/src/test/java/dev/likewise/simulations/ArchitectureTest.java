@@ -4,11 +4,19 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.likewise.crdt.Ids;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.Taps;
+import dev.likewise.node.http.likes.TapService;
+import dev.likewise.node.http.server.Query;
 import java.time.Clock;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -92,6 +100,57 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("dev.likewise.node.engine..", "dev.likewise.node.store..", "dev.likewise.node.peer..");
+
+    /** A route writes through {@code TapService.take} or {@code RegisterWriter}, which run {@code Admission}. */
+    @ArchTest
+    static final ArchRule ONLY_ADMITTED_OR_EXEMPT_WRITES_REACH_THE_WRITERS = noClasses()
+            .that(servesClientsExcept(
+                    // These run admission.
+                    "TapService",
+                    "RegisterWriter",
+                    "AdoptRoute",
+                    // These write what a gateway, a sibling or AudienceApi has admitted.
+                    "Forwarding",
+                    "StoredSketches",
+                    // These serve only back ends and operators.
+                    "BatchRoute",
+                    "Writes",
+                    "Importer"))
+            .should()
+            .accessTargetWhere(methodsOf(Taps.class, "submit")
+                    .or(methodsOf(DatedTaps.class, "write|change|drop"))
+                    .or(methodsOf(TapService.class, "submit|offer|takeHere|takeAtHome")));
+
+    /** All other code gets ids through {@code Query.checkedId} or {@code Ids.checkUnreserved}. */
+    @ArchTest
+    static final ArchRule ONLY_INTERNAL_IDS_MAY_BE_RESERVED = noClasses()
+            .that(servesClientsExcept(
+                    "Query",
+                    // These read calls of siblings and gateways.
+                    "Forwarding",
+                    "ForGateways",
+                    "Gateways",
+                    // These read positions in cursors, and the ids of socket messages.
+                    "Cursor",
+                    "ClusterRoutes",
+                    "LiveSocket"))
+            .should()
+            .accessTargetWhere(methodsOf(Ids.class, "check").or(methodsOf(Query.class, "checkedInternalId")));
+
+    private static DescribedPredicate<JavaClass> servesClientsExcept(String... names) {
+        String exceptions = String.join("|", names);
+        return JavaClass.Predicates.resideInAnyPackage(
+                        "dev.likewise.node.http..", "dev.likewise.node.redis..", "dev.likewise.node.gateway..")
+                .and(DescribedPredicate.describe(
+                        "are not " + exceptions, type -> !type.getName().matches(".*\\.(" + exceptions + ")(\\$.*)?")));
+    }
+
+    private static DescribedPredicate<JavaAccess<?>> methodsOf(Class<?> owner, String names) {
+        return DescribedPredicate.describe(
+                owner.getSimpleName() + "." + names,
+                access -> access.getTargetOwner().isAssignableTo(owner)
+                        && access.getName().matches(names));
+    }
 
     @ArchTest
     static final ArchRule THE_CORE_HAS_NO_TIME_THREADS_LOGS_OR_CHANCE = noClasses()

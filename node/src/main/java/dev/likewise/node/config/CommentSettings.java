@@ -71,8 +71,8 @@ public record CommentSettings(
                 name = "filter-taps",
                 value = "off",
                 pattern = "off|pass|refuse",
-                help = "With pass or refuse, filter-url also judges likes. The value says what happens to a like"
-                        + " if no verdict comes in time.")
+                help = "With pass or refuse, filter-url also judges likes, reactions, shares, saves and views. The"
+                        + " value says what happens to them if no verdict comes in time.")
         String filterTaps) {
     /** The defaults, without limits of rates. */
     public static final CommentSettings DEFAULT =

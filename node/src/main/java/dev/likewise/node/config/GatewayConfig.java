@@ -72,6 +72,7 @@ public final class GatewayConfig {
             Settings.AccessSettings.class,
             Settings.JwtSettings.class,
             Settings.VisitorSettings.class,
+            NewPostSettings.class,
             Settings.TlsSettings.class,
             Settings.ServingSettings.class,
             Settings.LiveSettings.class,

@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import com.google.re2j.PatternSyntaxException;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.replication.link.GossipSettings;
@@ -43,6 +44,11 @@ public final class NodeConfig {
         if (values.get("auth").get(0).toString().contains("none")) {
             // No rate limits by default: development and load tests have one user and one address.
             Stream.of("rate-user", "rate-address", "rate-visitors", "rate-comments", "rate-comments-address")
+                    .filter(name -> !given.containsKey(name))
+                    .forEach(name -> values.put(name, List.of(0)));
+        }
+        if (values.get("rate-address").equals(List.of(0))) {
+            Stream.of("rate-new-posts", "rate-new-posts-total")
                     .filter(name -> !given.containsKey(name))
                     .forEach(name -> values.put(name, List.of(0)));
         }
@@ -192,6 +198,7 @@ public final class NodeConfig {
         require(keys || !settings.access().isJwt(), "auth", "with jwt-secret-file or jwt-jwks-file");
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
         checkVisitors();
+        checkNewPostPattern();
         List<String> reactions = settings.comments().reactionNames();
         require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
@@ -203,6 +210,14 @@ public final class NodeConfig {
             Stream.of("http", "admin", "gossip").forEach(other -> differ("redis", other));
             loopback(redis, "redis", settings.access().isJwt() && has("tls-cert-file"), "auth jwt and tls-cert-file");
         });
+    }
+
+    private void checkNewPostPattern() {
+        try {
+            settings.newPosts().compiledPattern();
+        } catch (PatternSyntaxException e) {
+            require(false, "new-post-pattern", "a regular expression in RE2 syntax; " + e.getDescription());
+        }
     }
 
     private void checkVisitors() {

@@ -27,6 +27,7 @@ public record Settings(
         AccessSettings access,
         JwtSettings jwt,
         VisitorSettings visitors,
+        NewPostSettings newPosts,
         CommentSettings comments,
         AudienceSettings audience,
         TlsSettings tls,

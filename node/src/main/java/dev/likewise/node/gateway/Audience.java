@@ -8,6 +8,7 @@ import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.ForGateways;
 import dev.likewise.node.http.audience.AudienceApi;
 import dev.likewise.node.http.audience.TrendingRoute;
+import dev.likewise.node.http.likes.Admission;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.Request;
@@ -68,7 +69,7 @@ final class Audience implements Route {
     public void handle(Request request, Responder responder) {
         String user = request.caller().user();
         ForwardedRead views = request.toCell(rates.clientOf(request)).build();
-        boolean takesTurns = user == null || request.caller().has(AudienceApi.VIEWS_SCOPE);
+        boolean takesTurns = user == null || request.caller().has(Admission.VIEWS_SCOPE);
         int number = turn.getAndIncrement();
         Answers.passOn(
                 cells.byMap(map -> {

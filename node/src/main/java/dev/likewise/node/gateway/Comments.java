@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Comments and moderation at a gateway. All of it lives in the first cell, so a node of that cell runs the route, and the
- * gateway passes its answer on. That node also counts the limits of comments. Safe for all threads.
+ * gateway passes its answer on. That node also runs admission. Safe for all threads.
  */
 final class Comments implements Route, LikesApi.Previews {
     private final Cells cells;
@@ -37,7 +37,7 @@ final class Comments implements Route, LikesApi.Previews {
 
     /** A node's routes for comments, each of which leads here. */
     List<RouteSpec> routes(HttpBackend.Core backend) {
-        try (CommentsApi ofNode = new CommentsApi(backend, services, rates, CommentSettings.DEFAULT)) {
+        try (CommentsApi ofNode = new CommentsApi(backend, services, CommentSettings.DEFAULT)) {
             return ofNode.routes().stream()
                     .map(spec -> new RouteSpec(spec.method(), spec.template(), spec.media(), spec.body(), this))
                     .toList();

@@ -162,7 +162,8 @@ public record HttpSettings(
                         access.trustedProxies(),
                         RATE_BUCKETS_MAX,
                         visitors.perHour(),
-                        visitors.burst()),
+                        visitors.burst(),
+                        config.settings().newPosts()),
                 config.settings().comments(),
                 config.settings().audience(),
                 access.insecure());

@@ -107,8 +107,7 @@ public final class NodeHttp implements AutoCloseable {
         pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
         rates = new RateLimits(settings.rates(), settings.comments(), nanos);
         drainMillis = settings.drainMillis();
-        Services likes =
-                Services.of(backend, auth.credentials(), settings.auth().likersVisibility(), pool, settings.comments());
+        Services likes = Services.of(settings, backend, auth.credentials(), rates, pool);
         role = roles.apply(likes, rates);
         live = new LiveHub(likes, settings.live());
         Cors cors = new Cors(settings.corsOrigins());

@@ -33,8 +33,8 @@ final class NodeRole implements Role {
         this.backend = backend;
         this.services = services;
         this.rates = rates;
-        comments = new CommentsApi(backend.core(), services, rates, settings.comments());
-        audience = new AudienceApi(backend, services, rates, settings.audience());
+        comments = new CommentsApi(backend.core(), services, settings.comments());
+        audience = new AudienceApi(backend, services, settings.audience());
         streams = new ChangeStreams(settings.followersMax());
         feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);

@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.HttpCounters.CacheCounters;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
 import dev.likewise.node.http.server.HttpCounters.FilterOutcome;
 import dev.likewise.node.http.server.HttpCounters.LiveCounters;
+import dev.likewise.node.http.server.HttpCounters.NewPostOutcome;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
@@ -30,6 +31,7 @@ final class TrafficMetrics {
         taps(out);
         sheds(out);
         refused(out);
+        newPosts(out);
         live(out);
         redis(out);
         caches(out, countHits, countMisses);
@@ -90,6 +92,14 @@ final class TrafficMetrics {
                 "likewise_filter_calls_total", "Calls of the filter hook, by verdict; late if none came in time.");
         for (FilterOutcome outcome : FilterOutcome.values()) {
             filter.is(counters.filter().get(outcome), "verdict", outcome.label());
+        }
+    }
+
+    private void newPosts(MetricWriter out) {
+        MetricWriter.Counter posts =
+                out.counter("likewise_new_posts_total", "Unknown posts that end users tried to write to, by outcome.");
+        for (NewPostOutcome outcome : NewPostOutcome.values()) {
+            posts.is(counters.newPosts().get(outcome), "outcome", outcome.label());
         }
     }
 

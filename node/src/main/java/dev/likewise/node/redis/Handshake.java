@@ -2,6 +2,7 @@ package dev.likewise.node.redis;
 
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.http.auth.BearerCredentials;
+import dev.likewise.node.http.likes.Admission;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.RedisCounters;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Who a client is, and the commands that client libraries send when they connect. Runs on the event loop. */
 final class Handshake {
-    private static final String SCOPE = "likes:batch";
+    private static final String SCOPE = Admission.BATCH_SCOPE;
     /** Clients choose their commands by this version. */
     private static final String REDIS_VERSION = "7.0.0";
 

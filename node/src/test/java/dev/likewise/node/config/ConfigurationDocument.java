@@ -51,6 +51,7 @@ final class ConfigurationDocument {
             Map.entry(AccessSettings.class, "Access"),
             Map.entry(JwtSettings.class, "Signed tokens"),
             Map.entry(VisitorSettings.class, "Visitors without accounts"),
+            Map.entry(NewPostSettings.class, "New posts"),
             Map.entry(TlsSettings.class, "Certificates"),
             Map.entry(EngineSettings.class, "Writing taps"),
             Map.entry(StoreSettings.class, "Memory and disk"),

@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.http.HttpSettings;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -289,5 +291,29 @@ class NodeConfigTest {
                         .timeouts()
                         .idleMillis())
                 .isEqualTo(1_200_000);
+    }
+
+    @Test
+    void newPostsAreLimitedWhereverAddressesAre() {
+        NodeConfig open = NodeConfig.of("c", "us", "us-1", Path.of("data"));
+
+        assertThat(open.settings().newPosts().isOn()).isFalse();
+        assertThat(open.with("auth", "visitor")
+                        .with("rate-address", "0")
+                        .settings()
+                        .newPosts()
+                        .isOn())
+                .isFalse();
+        assertThat(List.of(open.with("auth", "visitor"), open.with("rate-address", "5")))
+                .map(config -> config.settings().newPosts())
+                .containsOnly(new NewPostSettings(Optional.empty(), 60, 1_000, 6_000));
+    }
+
+    @Test
+    void invalidNewPostPatternStopsTheStart() {
+        assertThatThrownBy(
+                        () -> NodeConfig.of("c", "us", "us-1", Path.of("data")).with("new-post-pattern", "(a"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("new-post-pattern: (a (expected: a regular expression in RE2 syntax; missing closing ))");
     }
 }

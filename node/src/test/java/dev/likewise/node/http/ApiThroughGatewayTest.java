@@ -122,6 +122,18 @@ class ApiThroughGatewayTest {
     }
 
     @Nested
+    @Except({
+        "likeOfAPostInMemoryReadsNothingFromDisk: this gateway keeps no counts",
+        "failedLookupCountsThePostAsNewButNeverRejectsItsId: it breaks the disk of one node",
+        "slowLookupDoesNotHoldUpALike: it stalls the disk of one node"
+    })
+    class AdmissionAgain extends AdmissionTest {}
+
+    @Nested
+    @Except("adminRoutesRejectReservedPosts: the admin port")
+    class ReservedIdsAgain extends ReservedIdsTest {}
+
+    @Nested
     @Except("aBodyThatInflatesTooFarIsRefused: the admin port")
     @OnRequest
     class BadInputAgain extends BadInputTest {}

@@ -27,7 +27,7 @@ final class TestNodes {
     private static final Path ADMIN_TOKEN = file("a-token-without-spaces");
 
     static final Path VISITOR_KEY = file("v".repeat(32));
-    private static final JwtSettings JWT =
+    static final JwtSettings JWT =
             new JwtSettings(Optional.of(SECRET), Optional.empty(), Optional.empty(), Optional.empty(), 0, 1, 100);
 
     private TestNodes() {}
@@ -119,9 +119,10 @@ final class TestNodes {
                 HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
                 server.createContext("/", call -> {
                     String question = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                    String word = call.getRequestURI().getPath().equals("/all") || question.contains("\"tap\"")
-                            ? "refuse"
-                            : "pass";
+                    String word =
+                            call.getRequestURI().getPath().equals("/all") || !question.contains("\"type\":\"comment\"")
+                                    ? "refuse"
+                                    : "pass";
                     byte[] verdict = ("{\"verdict\":\"" + word + "\"}").getBytes(StandardCharsets.UTF_8);
                     call.sendResponseHeaders(200, verdict.length);
                     call.getResponseBody().write(verdict);

@@ -5,6 +5,7 @@ import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.auth.AuthSettings;
 import dev.likewise.node.http.limit.RateSettings;
+import dev.likewise.node.http.limit.RateSettings.Rate;
 import dev.likewise.node.http.server.Limits;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.TlsFiles;
@@ -62,6 +63,10 @@ final class TestSettings {
         return with(auth, RateSettings.OFF, QUICK, timeouts, CommentSettings.DEFAULT);
     }
 
+    static HttpSettings with(AuthSettings auth, RateSettings rates, CommentSettings comments) {
+        return with(auth, rates, QUICK, Timeouts.DEFAULT, comments);
+    }
+
     /** As usual, but for comments and the filter. */
     static HttpSettings with(CommentSettings comments) {
         return with(AuthSettings.NONE, RateSettings.OFF, QUICK, Timeouts.DEFAULT, comments);
@@ -97,7 +102,14 @@ final class TestSettings {
         AuthSettings auth = gateway.auth();
         return with(
                 new AuthSettings(auth.jwt(), auth.likersVisibility(), Optional.empty(), auth.visitors()),
-                RateSettings.OFF,
+                new RateSettings(
+                        Rate.OFF,
+                        Rate.OFF,
+                        List.of(),
+                        100,
+                        0,
+                        1,
+                        gateway.rates().newPosts()),
                 QUICK,
                 Timeouts.DEFAULT,
                 gateway.comments());

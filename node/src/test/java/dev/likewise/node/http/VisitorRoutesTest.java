@@ -11,6 +11,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
@@ -44,7 +45,9 @@ class VisitorRoutesTest {
                 .access()
                 .trustedProxies();
         return TestNodes.withVisitors(
-                TestNodes.VISITOR_KEY, 0, new RateSettings(Rate.OFF, Rate.OFF, trusted, 1_000, 60, burst));
+                TestNodes.VISITOR_KEY,
+                0,
+                new RateSettings(Rate.OFF, Rate.OFF, trusted, 1_000, 60, burst, NewPostSettings.OFF));
     }
 
     private static HttpResponse<String> visit(RunningNode node, String... headers) {

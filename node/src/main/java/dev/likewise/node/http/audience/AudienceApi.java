@@ -1,14 +1,13 @@
 package dev.likewise.node.http.audience;
 
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.audience.WaitingViews.View;
+import dev.likewise.node.http.likes.Admission;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters.ViewCounters;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
@@ -26,13 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
 
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
 public final class AudienceApi implements AutoCloseable {
-    /** A caller with this scope may name any viewers. */
-    public static final String VIEWS_SCOPE = "views:write";
-
     private static final Set<String> FIELDS = Set.of("post", "viewer");
     private static final int LINES_MAX = 10_000;
     private static final int USUAL_BYTES = 1_024;
@@ -40,16 +35,14 @@ public final class AudienceApi implements AutoCloseable {
     private final Services services;
     private final HotPosts hot;
     private final AudienceSettings settings;
-    private final ObjIntConsumer<String> viewsOfUsers;
     private final StoredSketches stored;
     private final WaitingViews waiting;
 
-    public AudienceApi(HttpBackend backend, Services services, RateLimits rates, AudienceSettings settings) {
+    public AudienceApi(HttpBackend backend, Services services, AudienceSettings settings) {
         ViewCounters counters = services.counters().views();
         this.services = services;
         this.hot = backend.observed().hotPosts();
         this.settings = settings;
-        this.viewsOfUsers = rates.forViews(settings.userPerMinute());
         this.stored = new StoredSketches(backend.taps(), backend.reads(), backend.view(), counters);
         this.waiting = new WaitingViews(stored, settings, counters, backend.clock());
     }
@@ -111,11 +104,15 @@ public final class AudienceApi implements AutoCloseable {
 
         @Override
         public void handle(Request request, Responder responder) {
-            services.respondFromDisk(responder, () -> take(request));
+            services.pool().run(responder, () -> {
+                List<View> views = parse(request);
+                List<String> posts = views.stream().map(View::post).toList();
+                services.admission().admitViews(request, posts, responder, () -> responder.respond(take(views)));
+            });
         }
 
-        private Response take(Request request) {
-            boolean backEnd = request.caller().has(VIEWS_SCOPE);
+        private List<View> parse(Request request) {
+            boolean backEnd = request.caller().has(Admission.VIEWS_SCOPE);
             List<View> views = new ArrayList<>();
             int number = 0;
             for (byte[] line : JsonFields.lines(request.body(), backEnd ? LINES_MAX : LikesApi.POSTS_MAX)) {
@@ -124,9 +121,10 @@ public final class AudienceApi implements AutoCloseable {
                     views.add(view(request, number, line));
                 }
             }
-            if (!backEnd && !views.isEmpty()) {
-                viewsOfUsers.accept(services.credentials().requireUser(request), views.size());
-            }
+            return views;
+        }
+
+        private Response take(List<View> views) {
             if (!waiting.add(views)) {
                 throw new ProblemException(
                                 ProblemType.OVERLOADED,
@@ -154,7 +152,7 @@ public final class AudienceApi implements AutoCloseable {
                 throw ProblemException.field("body", "line " + number + ": " + wrong.getMessage());
             }
             if (!viewer.equals(request.caller().user())) {
-                services.credentials().requireScope(request, VIEWS_SCOPE);
+                services.credentials().requireScope(request, Admission.VIEWS_SCOPE);
             }
             return new View(post, viewer);
         }

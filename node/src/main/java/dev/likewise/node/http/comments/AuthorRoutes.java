@@ -141,14 +141,14 @@ final class AuthorRoutes {
 
     /** {@code GET /v1/me/hidden-words}. */
     void words(Request request, Responder responder) {
-        RegisterKey key = Admission.wordsKey(services.credentials().requireAccount(request));
+        RegisterKey key = AuthorRules.wordsKey(services.credentials().requireAccount(request));
         services.respondFromDisk(
                 responder, () -> wordsAnswer(HiddenWords.in(reader.register(key).body())));
     }
 
     /** {@code PUT /v1/me/hidden-words}. */
     void changeWords(Request request, Responder responder) {
-        RegisterKey key = Admission.wordsKey(services.credentials().requireAccount(request));
+        RegisterKey key = AuthorRules.wordsKey(services.credentials().requireAccount(request));
         List<String> words = HiddenWords.inRequest(request.body());
         write(
                 request,

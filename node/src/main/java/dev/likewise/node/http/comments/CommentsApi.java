@@ -19,7 +19,6 @@ import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
 import dev.likewise.node.http.likes.TapService;
-import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
@@ -46,12 +45,12 @@ public final class CommentsApi implements AutoCloseable {
     private final ModerationRoutes moderation;
     private final AuthorRoutes authors;
 
-    public CommentsApi(HttpBackend.Core backend, Services services, RateLimits rates, CommentSettings settings) {
+    public CommentsApi(HttpBackend.Core backend, Services services, CommentSettings settings) {
         this.services = services;
         this.rankings = new Rankings(services.reader(), backend.reads());
         this.pages = new PageRoutes(services, rankings);
-        this.writes = new WriteRoutes(services, backend.receipts(), rates, settings.editMillis());
-        this.moderation = new ModerationRoutes(services, rates);
+        this.writes = new WriteRoutes(services, backend.receipts(), settings.editMillis());
+        this.moderation = new ModerationRoutes(services);
         this.authors = new AuthorRoutes(services);
     }
 

@@ -14,7 +14,6 @@ import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
-import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
@@ -48,13 +47,11 @@ final class ModerationRoutes {
 
     private final Services services;
     private final LikeReader reader;
-    private final RateLimits rates;
     private final Cursor cursors;
 
-    ModerationRoutes(Services services, RateLimits rates) {
+    ModerationRoutes(Services services) {
         this.services = services;
         this.reader = services.reader();
-        this.rates = rates;
         this.cursors = new Cursor(services.view().cluster());
     }
 
@@ -170,7 +167,7 @@ final class ModerationRoutes {
             if (cleaning.isEmpty()) {
                 then.accept(result);
             } else {
-                services.writer().writeNow(responder, cleaning, cleaned -> then.accept(result));
+                services.writer().writeNow(request, responder, cleaning, cleaned -> then.accept(result));
             }
         });
     }
@@ -193,7 +190,6 @@ final class ModerationRoutes {
         Discussion discussion = CommentsApi.discussion(services, request, user);
         String id = CommentsApi.id(request);
         Body reason = Body.of(Body.UNRANKED, Ids.utf8(reason(request)));
-        rates.countComment(request, user);
         services.pool().run(responder, () -> {
             discussion.require(id, discussion::seesLiving);
             RegisterKey key = new RegisterKey(Subject.reports(id), user);

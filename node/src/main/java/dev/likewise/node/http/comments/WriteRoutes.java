@@ -10,15 +10,14 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Receipts;
 import dev.likewise.node.api.Session;
-import dev.likewise.node.http.comments.Admission.Draft;
 import dev.likewise.node.http.comments.Discussion.Row;
+import dev.likewise.node.http.likes.Admission.Draft;
 import dev.likewise.node.http.likes.KeyedLock;
 import dev.likewise.node.http.likes.PostPolicy;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.TapRoute;
 import dev.likewise.node.http.likes.TapService;
-import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
@@ -53,8 +52,7 @@ final class WriteRoutes {
 
     private final Services services;
     private final Receipts receipts;
-    private final RateLimits rates;
-    private final Admission admission;
+    private final AuthorRules rules;
     private final long editMillis;
     private final KeyedLock<Claim> claims = new KeyedLock<>();
 
@@ -62,7 +60,8 @@ final class WriteRoutes {
     private record Claim(String user, ReceiptKey key) {}
 
     /** What a request for a new comment says. */
-    private record Addition(Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {
+    private record Addition(
+            Request request, Discussion discussion, String text, Optional<String> parent, Predicate<String> follows) {
         /** The same id for each retry, and another one for each other user, post or parent. */
         String idFor(long millis, String sent) {
             return CommentIds.derive(millis, discussion.viewer(), discussion.post(), parent.orElse(""), sent);
@@ -70,11 +69,10 @@ final class WriteRoutes {
     }
 
     /** @param editMillis how long after its time a comment can be edited */
-    WriteRoutes(Services services, Receipts receipts, RateLimits rates, long editMillis) {
+    WriteRoutes(Services services, Receipts receipts, long editMillis) {
         this.services = services;
         this.receipts = receipts;
-        this.rates = rates;
-        this.admission = new Admission(services);
+        this.rules = new AuthorRules(services.reader());
         this.editMillis = editMillis;
     }
 
@@ -84,13 +82,16 @@ final class WriteRoutes {
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(TEXT, PARENT, "id", FOLLOWER));
         Addition addition = new Addition(
-                CommentsApi.discussion(services, request, user), text(body), id(body, PARENT), follows(request, body));
+                request,
+                CommentsApi.discussion(services, request, user),
+                text(body),
+                id(body, PARENT),
+                follows(request, body));
         // Only the application may have any id that it wants. A user could take the id of another user's comment.
         boolean trusted = request.caller().has(PostPolicy.WRITE_SCOPE);
         Optional<String> id =
                 id(body, "id").map(sent -> trusted ? sent : addition.idFor(CommentIds.millis(sent), sent));
         Optional<ReceiptKey> key = TapRoute.key(request);
-        rates.countComment(request, user);
         if (id.isPresent()) {
             services.pool().run(responder, () -> addOnce(addition, id.get(), Optional.empty(), responder));
         } else if (key.isPresent()) {
@@ -181,7 +182,8 @@ final class WriteRoutes {
         String mention =
                 parent.filter(Row::isReply).map(row -> row.comment().author()).orElse("");
         HybridTimestamp made = Comment.timeIn(id);
-        admission.admit(new Draft(discussion, key, addition.text(), addition.follows()), responder, status -> {
+        Draft draft = draft(discussion, key, addition.text(), addition.follows());
+        services.admission().admitText(addition.request(), draft, responder, status -> {
             List<Write> writes = new ArrayList<>();
             writes.add(new Write(new RegisterKey(Subject.writtenBy(user), id), true, Optional.empty(), receipt));
             writes.addAll(queueing(id, status));
@@ -190,11 +192,22 @@ final class WriteRoutes {
         });
     }
 
+    private Draft draft(Discussion discussion, RegisterKey key, String text, Predicate<String> follows) {
+        return new Draft(
+                discussion.post(),
+                discussion.author(),
+                discussion.policy(),
+                key,
+                text,
+                follows,
+                () -> rules.statusOf(discussion, text));
+    }
+
     /** @param writes the last one is that of the comment */
     private void write(Addition addition, List<Write> writes, Responder responder) {
         RegisterKey key = writes.get(writes.size() - 1).key();
         Discussion discussion = addition.discussion();
-        services.writer().writeNow(responder, writes, result -> {
+        services.writer().writeNow(addition.request(), responder, writes, result -> {
             // Nothing is there if the id's time is below the purge horizon.
             Row row = Row.of(key, result.register()).orElseThrow(WriteRoutes::idOutOfTime);
             if (row.status() != Status.DELETED && !discussion.isViewers(row)) {
@@ -238,15 +251,15 @@ final class WriteRoutes {
         JsonFields body = JsonFields.read(request.body());
         body.requireOnly(Set.of(TEXT));
         String text = text(body);
-        rates.countComment(request, user);
         services.pool().run(responder, () -> {
             Row row = discussion.require(id, found -> discussion.isViewers(found) || discussion.seesLiving(found));
             requireEditable(discussion, row);
             // An edit needs no proof of following, because the comment has passed that check.
-            admission.admit(new Draft(discussion, row.key(), text, author -> true), responder, status -> {
+            Draft draft = draft(discussion, row.key(), text, author -> true);
+            services.admission().admitText(request, draft, responder, status -> {
                 List<Write> writes = new ArrayList<>(queueing(id, status));
                 writes.add(Write.change(row.key(), whileVisible(Comment.edit(user, text, status))));
-                services.writer().writeNow(responder, writes, result -> {
+                services.writer().writeNow(request, responder, writes, result -> {
                     Row edited = CommentsApi.changed(row, result);
                     services.counters().comments().count(CommentEvent.EDITED);
                     services.respondFromDisk(

@@ -12,10 +12,12 @@ import dev.likewise.node.api.Session.SessionOverlay;
 import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.http.auth.VisitorTokens;
+import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.VisitorEvent;
 import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -28,6 +30,7 @@ import dev.likewise.replication.store.ShardReader.PresentMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +48,9 @@ import java.util.concurrent.TimeUnit;
  *       of the account wins, in whichever order and region the two are written.
  *   <li>The visitor takes the likes back.
  * </ol>
+ *
+ * <p>Before the first stage, each like passes {@link Admission} as if the account had made it. A like that the filter
+ * refuses or holds stays with the visitor.
  */
 final class AdoptRoute implements Route {
     /** The most likes that one request takes from the visitor's list. */
@@ -52,6 +58,9 @@ final class AdoptRoute implements Route {
 
     /** Far more than nodes can note at the same time. */
     private static final int ADOPTERS_MAX = 1_000;
+
+    /** How many likes of one request wait for admission at once. The filter hook has few calls for all users. */
+    private static final int ADMISSIONS_MAX = 8;
 
     private static final String TOKEN = "visitor_token";
     private static final String SESSION = "visitor_session";
@@ -79,7 +88,7 @@ final class AdoptRoute implements Route {
         List<String> named = body.ids(POSTS, Integer.MAX_VALUE);
         // Without the lock, two accounts could both find the visitor free.
         visitors.acquire(visitor, responder, locked -> {
-            Adoption adoption = new Adoption(visitor, recent, account, session, locked);
+            Adoption adoption = new Adoption(request, visitor, recent, account, session, locked);
             services.pool().run(locked, () -> adoption.start(named));
         });
     }
@@ -100,15 +109,39 @@ final class AdoptRoute implements Route {
         }
     }
 
-    /** One request. A read thread plans all writes. The stages then run on the responder's executor. */
+    /**
+     * What adoption does with one post.
+     *
+     * @param like the account's like; empty if the account gets none
+     * @param unlike the visitor's unlike
+     * @param liked whether the visitor likes the post
+     */
+    private record Move(Optional<Input.Dated> like, TapRequest unlike, boolean liked) {
+        /** The tap that admission judges. A move without a like still writes the unlike. */
+        TapRequest asTap() {
+            return like.map(dated -> {
+                        Session.Tap original =
+                                new Session.Tap(SubjectHash.of(unlike.post()), dated.date(), true, dated.kind());
+                        return new TapRequest(
+                                dated.key(), true, false, original, TapRequest.Age.now(), Optional.empty());
+                    })
+                    .orElse(unlike);
+        }
+    }
+
+    /** One request. A read thread plans all moves. Admission and the stages then run on the responder's executor. */
     private final class Adoption {
+        private final Request request;
         private final String visitor;
         private final Session recent;
         private final String account;
         private final Responder responder;
-        private final List<Write> note = new ArrayList<>();
-        private final List<Write> likes = new ArrayList<>();
-        private final List<Write> unlikes = new ArrayList<>();
+        private final List<Move> moves = new ArrayList<>();
+        private final Set<Move> refused = new HashSet<>();
+
+        /** The register that names the adopter; empty if it exists already. */
+        private Optional<RegisterKey> note = Optional.empty();
+
         private Session session;
         private int adopted;
         private boolean more;
@@ -118,7 +151,9 @@ final class AdoptRoute implements Route {
         private Runnable afterStage;
 
         /** @param session the account's */
-        Adoption(String visitor, Session recent, String account, Session session, Responder responder) {
+        Adoption(
+                Request request, String visitor, Session recent, String account, Session session, Responder responder) {
+            this.request = request;
             this.visitor = visitor;
             this.recent = recent;
             this.account = account;
@@ -138,11 +173,10 @@ final class AdoptRoute implements Route {
             } else {
                 services.counters().visitors().count(VisitorEvent.TAKEN);
             }
-            if (first.isEmpty() && !unlikes.isEmpty()) {
-                note.add(new Write(TapRequest.plain(new RegisterKey(adopters, mark), true, TapRequest.Age.now())));
+            if (first.isEmpty()) {
+                note = Optional.of(new RegisterKey(adopters, mark));
             }
-            Runnable stages = () -> write(note, () -> write(likes, () -> write(unlikes, this::answer)));
-            responder.executor().execute(() -> responder.guard(stages));
+            responder.executor().execute(() -> responder.guard(() -> admitFrom(0)));
         }
 
         private void planMoves(List<String> named) {
@@ -162,13 +196,15 @@ final class AdoptRoute implements Route {
             Register register = reader.register(key);
             Session.Tap last = recent.tapOn(post);
             SessionOverlay like = SessionOverlay.of(register, last);
-            if (like.liked()) {
-                adopted++;
-                planLike(
-                        post, like.bySession() ? timeOf(last) : register.stamp().time(), like.reaction());
-            }
+            Optional<Input.Dated> accountsLike = like.liked()
+                    ? planLike(
+                            post,
+                            like.bySession() ? timeOf(last) : register.stamp().time(),
+                            like.reaction())
+                    : Optional.empty();
             if (like.liked() || register.present()) {
-                unlikes.add(new Write(new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty())));
+                TapRequest unlike = new TapRequest(key, false, false, last, TapRequest.Age.now(), Optional.empty());
+                moves.add(new Move(accountsLike, unlike, like.liked()));
             }
         }
 
@@ -179,11 +215,65 @@ final class AdoptRoute implements Route {
             return HybridTimestamp.min(tap.time(), now);
         }
 
-        private void planLike(String post, HybridTimestamp liked, int reaction) {
+        private Optional<Input.Dated> planLike(String post, HybridTimestamp liked, int reaction) {
             Session.Tap own = session.tapOn(post);
-            if (own == null || own.time().compareTo(liked) < 0) {
-                likes.add(new Write(new Input.Dated(RegisterKey.like(post, account), 1, liked, reaction, Body.NONE)));
+            return own == null || own.time().compareTo(liked) < 0
+                    ? Optional.of(new Input.Dated(RegisterKey.like(post, account), 1, liked, reaction, Body.NONE))
+                    : Optional.empty();
+        }
+
+        /** Admits the next group of moves, or begins to write after the last one. */
+        private void admitFrom(int from) {
+            if (from == moves.size()) {
+                writeMoves();
+                return;
             }
+            List<Move> group = moves.subList(from, Math.min(moves.size(), from + ADMISSIONS_MAX));
+            afterStage = () -> admitFrom(from + group.size());
+            underWay = group.size();
+            group.forEach(this::admit);
+        }
+
+        private void admit(Move move) {
+            Executor loop = responder.executor();
+            Awaiting verdict = new Awaiting() {
+                @Override
+                public Executor executor() {
+                    return loop;
+                }
+
+                @Override
+                public void refuse(ProblemException refusal) {
+                    loop.execute(() -> {
+                        if (refusal.type() == ProblemType.REFUSED_BY_FILTER
+                                || refusal.type() == ProblemType.HELD_BY_FILTER) {
+                            refused.add(move);
+                        } else {
+                            problem = refusal;
+                        }
+                        ended();
+                    });
+                }
+            };
+            verdict.guard(() ->
+                    services.admission().admitTap(request, move.asTap(), verdict, () -> loop.execute(this::ended)));
+        }
+
+        private void writeMoves() {
+            moves.removeAll(refused);
+            adopted = (int) moves.stream().filter(Move::liked).count();
+            // Otherwise a client whose likes are all refused would repeat the request forever.
+            more &= !moves.isEmpty();
+            List<Write> notes = note.filter(key -> !moves.isEmpty()).stream()
+                    .map(key -> new Write(TapRequest.plain(key, true, TapRequest.Age.now())))
+                    .toList();
+            List<Write> likes = moves.stream()
+                    .flatMap(move -> move.like().stream())
+                    .map(Write::new)
+                    .toList();
+            List<Write> unlikes =
+                    moves.stream().map(move -> new Write(move.unlike())).toList();
+            write(notes, () -> write(likes, () -> write(unlikes, this::answer)));
         }
 
         /** Submits one stage. When all its writes have ended, goes on, or answers with a problem of one write. */
@@ -197,8 +287,8 @@ final class AdoptRoute implements Route {
                     services.taps().submit(stage.get(i));
                     underWay++;
                 }
-            } catch (ProblemException refused) {
-                problem = refused;
+            } catch (ProblemException notTaken) {
+                problem = notTaken;
             }
             ended();
         }

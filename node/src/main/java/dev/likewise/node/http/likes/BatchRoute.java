@@ -41,7 +41,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * many homes.
  */
 final class BatchRoute implements Route {
-    private static final String SCOPE = "likes:batch";
     private static final int RETRY_SECONDS = 1;
 
     private final Services services;
@@ -68,7 +67,7 @@ final class BatchRoute implements Route {
 
     @Override
     public void handle(Request request, Responder responder) {
-        services.credentials().requireScope(request, SCOPE);
+        services.credentials().requireScope(request, Admission.BATCH_SCOPE);
         if (running.incrementAndGet() > batchesMax) {
             running.decrementAndGet();
             throw tooMany();

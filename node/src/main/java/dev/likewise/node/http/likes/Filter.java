@@ -119,14 +119,14 @@ public final class Filter implements AutoCloseable {
     }
 
     /**
-     * Asks about a like.
+     * Asks about a like, a share, a save or views.
      *
      * @param passed runs on the asker's executor; otherwise the asker gets a problem
      */
     void judgeTap(Json.Fields question, Awaiting asker, Runnable passed) {
         ask(question, Verdict.of(settings.filterTaps()), asker, verdict -> {
             if (verdict == Verdict.HOLD) {
-                throw new ProblemException(ProblemType.HELD_BY_FILTER, "the like does not count yet");
+                throw new ProblemException(ProblemType.HELD_BY_FILTER, "this does not count yet");
             }
             passed.run();
         });
@@ -137,7 +137,7 @@ public final class Filter implements AutoCloseable {
      *
      * @param then gets {@code PASS} or {@code HOLD}; a refused asker gets a problem. It must not block.
      */
-    public void judgeComment(Json.Fields question, Awaiting asker, Consumer<Verdict> then) {
+    void judgeComment(Json.Fields question, Awaiting asker, Consumer<Verdict> then) {
         if (client == null) {
             then.accept(Verdict.PASS);
         } else {

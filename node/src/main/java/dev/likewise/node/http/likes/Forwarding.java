@@ -272,7 +272,7 @@ public final class Forwarding {
         void reply(CallReply.Builder reply);
     }
 
-    /** Takes a gateway's tap, as if a client had sent it to this node. The gateway has asked the filter. */
+    /** Takes a gateway's tap, as if a client had sent it to this node. The gateway has admitted it. */
     public void serveTap(Forward call, Fence fence, Relay gateway) {
         String user = Query.checkedInternalId("user", call.getUser());
         rates.countUser(user);

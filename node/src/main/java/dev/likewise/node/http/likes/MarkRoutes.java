@@ -6,8 +6,6 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.server.JsonBytes;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
@@ -61,16 +59,7 @@ final class MarkRoutes {
     /** {@code /v1/posts/{post}/reactions/{reaction}}. */
     void react(Request request, Responder responder) {
         RegisterKey key = key(request, Relation.REACTION + reactions.kind(request.pathText(Reactions.FIELD)));
-        String post = key.subject().id();
-        services.pool().run(responder, () -> {
-            if (!PostPolicy.of(reader, post).severalReactions()) {
-                throw new ProblemException(
-                        ProblemType.CONFLICT,
-                        "this post has one reaction a user (expected: a like with {\"reaction\":…}, or several_reactions"
-                                + " in the post's comment-settings)");
-            }
-            mark(request, responder, key, json -> reactions(json, post, key.member(), Session.EMPTY));
-        });
+        mark(request, responder, key, json -> reactions(json, key.subject().id(), key.member(), Session.EMPTY));
     }
 
     private RegisterKey key(Request request, int relation) {

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  */
 public final class RegisterWriter {
     private final TapService taps;
+    private final Admission admission;
 
     /**
      * One write of one register.
@@ -47,27 +48,30 @@ public final class RegisterWriter {
         }
     }
 
-    RegisterWriter(TapService taps) {
+    RegisterWriter(TapService taps, Admission admission) {
         this.taps = taps;
+        this.admission = admission;
     }
 
     /**
-     * Writes registers one after the other: each is durable before the next begins. If one write fails, the asker gets
-     * a problem, and the earlier writes stay. The client repairs that by sending the request again.
+     * Takes the writes through {@link Admission}, and then makes them one after the other: each is durable before the
+     * next begins. If one write fails, the asker gets a problem, and the earlier writes stay. The client repairs that by
+     * sending the request again.
      *
      * @param writes at least one
      * @param then gets the result of the last write, on the asker's executor
      */
     public void write(Request request, Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
-        write(new Age(0, request.readAfter(), System.nanoTime()), asker, writes, then);
+        Age age = new Age(0, request.readAfter(), System.nanoTime());
+        admission.admitWrites(request, writes, asker, () -> submit(age, asker, writes, then));
     }
 
     /** As {@link #write(Request, Awaiting, List, Consumer)}, when the node itself has made the request wait. */
-    public void writeNow(Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
-        write(Age.now(), asker, writes, then);
+    public void writeNow(Request request, Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
+        admission.admitWrites(request, writes, asker, () -> submit(Age.now(), asker, writes, then));
     }
 
-    private void write(Age age, Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
+    private void submit(Age age, Awaiting asker, List<Write> writes, Consumer<TapResult> then) {
         Write first = writes.get(0);
         taps.submit(new PendingTap(TapRequest.plain(first.key(), first.present(), age), first.change()) {
             @Override
@@ -89,7 +93,7 @@ public final class RegisterWriter {
                     if (writes.size() == 1) {
                         then.accept(result);
                     } else {
-                        writeNow(asker, writes.subList(1, writes.size()), then);
+                        submit(Age.now(), asker, writes.subList(1, writes.size()), then);
                     }
                 });
             }

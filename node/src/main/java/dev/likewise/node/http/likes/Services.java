@@ -4,8 +4,10 @@ import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Siblings;
 import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpBackend;
+import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.auth.AuthSettings.LikersVisibility;
 import dev.likewise.node.http.auth.Credentials;
+import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responder;
@@ -17,6 +19,7 @@ import java.util.function.Supplier;
 /**
  * What the routes of the public port share.
  *
+ * @param admission decides whether an end user may write
  * @param writer writes the registers that are no likes
  * @param pool runs reads that may block
  * @param clock the time of day, as in the {@code Date} header
@@ -31,6 +34,7 @@ public record Services(
         ReadPool pool,
         HttpCounters counters,
         Clock clock,
+        Admission admission,
         RegisterWriter writer,
         Reactions reactions,
         Filter filter) {
@@ -40,28 +44,27 @@ public record Services(
      * @throws IOException if the filter's token cannot be read
      */
     public static Services of(
-            HttpBackend.Core backend,
-            Credentials credentials,
-            LikersVisibility likersVisibility,
-            ReadPool pool,
-            CommentSettings comments)
+            HttpSettings settings, HttpBackend.Core backend, Credentials credentials, RateLimits rates, ReadPool pool)
             throws IOException {
+        CommentSettings comments = settings.comments();
         HttpCounters counters = backend.observed().counters();
         LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
         Reactions reactions = new Reactions(comments.reactionNames());
         Filter filter = new Filter(comments, counters.filter());
-        TapService taps = new TapService(backend, reader, pool, reactions, filter);
+        Admission admission = new Admission(settings, rates, reader, pool, filter, reactions, counters);
+        TapService taps = new TapService(backend, reader, pool, reactions, admission);
         return new Services(
                 taps,
                 backend.siblings(),
                 reader,
                 backend.view(),
                 credentials,
-                likersVisibility,
+                settings.auth().likersVisibility(),
                 pool,
                 counters,
                 backend.clock(),
-                new RegisterWriter(taps),
+                admission,
+                new RegisterWriter(taps, admission),
                 reactions,
                 filter);
     }

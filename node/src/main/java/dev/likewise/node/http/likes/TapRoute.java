@@ -98,7 +98,7 @@ public final class TapRoute implements Route {
                         key(request))
                 .reacting(reaction(request));
         HttpReply reply = new HttpReply(tap, session, responder, counters, reactions, request.hidesCounts());
-        return () -> reply.guard(() -> taps.take(tap, reply));
+        return () -> reply.guard(() -> taps.take(request, tap, reply));
     }
 
     /** Answers the request: 201 for a new like, else 200, with the session after the tap. */

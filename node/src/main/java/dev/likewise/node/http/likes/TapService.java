@@ -20,11 +20,11 @@ import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.HttpCounters.TapCounters;
-import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.http.server.Request;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.Receipt;
@@ -71,7 +71,7 @@ public final class TapService {
     private final LikeReader reader;
     private final ReadPool pool;
     private final Reactions reactions;
-    private final Filter filter;
+    private final Admission admission;
 
     /** The likes that wait for the filter. A later unlike of the same user must not overtake one. */
     private final KeyedLock<RegisterKey> judged = new KeyedLock<>();
@@ -143,9 +143,9 @@ public final class TapService {
         }
     }
 
-    TapService(HttpBackend.Core backend, LikeReader reader, ReadPool pool, Reactions reactions, Filter filter) {
+    TapService(HttpBackend.Core backend, LikeReader reader, ReadPool pool, Reactions reactions, Admission admission) {
         this.reactions = reactions;
-        this.filter = filter;
+        this.admission = admission;
         this.taps = backend.taps();
         this.receipts = backend.receipts();
         this.siblings = backend.siblings();
@@ -157,56 +157,25 @@ public final class TapService {
     }
 
     /**
-     * Takes a tap, at the home of its user. Never blocks.
+     * Takes an end user's tap through {@link Admission} to the home of its user. Never blocks.
      *
+     * @param request carries the tap, or has opened its socket
      * @throws ProblemException if the tap is refused at once; {@code reply} is not called then
      */
-    public void take(TapRequest tap, Reply reply) {
+    public void take(Request request, TapRequest tap, Reply reply) {
         requireOwn(tap.key());
-        if (filter.judgesTaps()) {
+        if (admission.delaysLikes()) {
             judged.acquire(tap.key(), release -> {
                 // On the loop: a long queue of refusals must not release itself by recursion.
                 Reply releasing = new Releasing(reply, () -> reply.executor().execute(release));
-                releasing.guard(() -> judge(tap, releasing));
+                releasing.guard(() -> admission.admitTap(request, tap, releasing, () -> takeAtHome(tap, releasing)));
             });
         } else {
-            checkReaction(tap, reply);
+            admission.admitTap(request, tap, reply, () -> takeAtHome(tap, reply));
         }
     }
 
-    private void judge(TapRequest tap, Reply reply) {
-        if (!tap.like()) {
-            takeAtHome(tap, reply);
-            return;
-        }
-        Json.Fields question = json -> {
-            json.writeStringField("type", "tap");
-            json.writeStringField("post", tap.post());
-            json.writeStringField("user", tap.user());
-            if (tap.reaction() != TapRequest.NO_REACTION) {
-                json.writeStringField(Reactions.FIELD, reactions.name(tap.reaction()));
-            }
-        };
-        filter.judgeTap(question, reply, () -> checkReaction(tap, reply));
-    }
-
-    /** A post with several reactions a user would not show the reaction of a like. */
-    private void checkReaction(TapRequest tap, Reply reply) {
-        if (tap.reaction() == TapRequest.NO_REACTION) {
-            takeAtHome(tap, reply);
-            return;
-        }
-        reader.run(reply, from -> {
-            if (PostPolicy.of(from, tap.post()).severalReactions()) {
-                throw ProblemException.field(
-                        ProblemType.CONFLICT,
-                        Reactions.FIELD,
-                        "reaction: this post has several reactions a user (expected: PUT /v1/posts/{post}/reactions/{reaction})");
-            }
-            takeAtHome(tap, reply);
-        });
-    }
-
+    /** As {@link #take}, for a tap that has been admitted. */
     void takeAtHome(TapRequest tap, Reply reply) {
         if (siblings.areCells() && tap.receiptKey().isPresent()) {
             // A gateway sends the taps of one like in turn. So the home cannot see that a retry waits for its key.
@@ -275,7 +244,7 @@ public final class TapService {
                         : Optional.of(reactions.tally(columns, counted, shown)));
     }
 
-    /** As {@link #take}, on this node. */
+    /** As {@link #takeAtHome}, on this node. */
     void takeHere(TapRequest tap, Reply reply) {
         // Not only in the engine: a receipt or a strict unlike would be judged by registers that the cell drops.
         requireOwn(tap.key());

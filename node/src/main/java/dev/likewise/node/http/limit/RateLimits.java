@@ -25,6 +25,7 @@ public final class RateLimits {
     private final Optional<AddressGate> addresses;
     private final Optional<Buckets<String>> users;
     private final Optional<NewVisitors> visitors;
+    private final NewPostLimit newPosts;
     private final ClientAddress clients;
     private final RateSettings settings;
     private final LongSupplier nanos;
@@ -41,6 +42,7 @@ public final class RateLimits {
         this.settings = settings;
         this.nanos = nanos;
         clients = new ClientAddress(settings.trustedProxies());
+        newPosts = new NewPostLimit(settings.newPosts(), settings.bucketsMax(), nanos);
         commentsOfUsers = perMinute("user", comments.userPerMinute(), settings, nanos);
         commentsOfAddresses = perMinute("address", comments.addressPerMinute(), settings, nanos);
         addresses = settings.address().isOn() ? Optional.of(new AddressGate(settings, nanos)) : Optional.empty();
@@ -101,6 +103,15 @@ public final class RateLimits {
      */
     public void countNewVisitor(Request request) {
         visitors.ifPresent(limit -> limit.take(request));
+    }
+
+    /**
+     * Counts posts that a request creates.
+     *
+     * @throws ProblemException 429 if the client's address, its network or all clients together have created too many
+     */
+    public void countNewPosts(Request request, int posts) {
+        newPosts.take(Network.of(clientOf(request)), posts);
     }
 
     /**

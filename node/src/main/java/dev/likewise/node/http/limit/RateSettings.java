@@ -1,6 +1,7 @@
 package dev.likewise.node.http.limit;
 
 import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.http.server.Limits;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param bucketsMax the most users, and the most addresses, that are tracked
  * @param visitorsPerHour new visitors of one address in the long run; 0 for no limit
  * @param visitorsBurst new visitors of one address at once, after a pause
+ * @param newPosts the limits for writes to unknown posts
  */
 public record RateSettings(
         Rate user,
@@ -20,7 +22,8 @@ public record RateSettings(
         List<AddressBlock> trustedProxies,
         int bucketsMax,
         int visitorsPerHour,
-        int visitorsBurst) {
+        int visitorsBurst,
+        NewPostSettings newPosts) {
     /** No limits. */
     public static final RateSettings OFF = new RateSettings(Rate.OFF, Rate.OFF, List.of(), 1);
 
@@ -29,9 +32,9 @@ public record RateSettings(
         Limits.requireBetween("rate-buckets-max", bucketsMax, 1, 10_000_000);
     }
 
-    /** Without a limit for new visitors. */
+    /** Without limits for new visitors and new posts. */
     public RateSettings(Rate user, Rate address, List<AddressBlock> trustedProxies, int bucketsMax) {
-        this(user, address, trustedProxies, bucketsMax, 0, 1);
+        this(user, address, trustedProxies, bucketsMax, 0, 1, NewPostSettings.OFF);
     }
 
     /**

@@ -292,7 +292,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
                 TapRequest tap = new TapRequest(
                                 RegisterKey.like(post, user), like, false, session.tapOn(post), age, key)
                         .reacting(reaction);
-                services.taps().take(tap, reply);
+                services.taps().take(request, tap, reply);
             });
         });
     }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param visitors what happened to visitors
  * @param comments what happened to comments
  * @param filter the calls of the filter hook
+ * @param newPosts the unknown posts that end users have written to
  * @param views the views of posts
  */
 public record HttpCounters(
@@ -34,6 +35,7 @@ public record HttpCounters(
         ReasonCounters<VisitorEvent> visitors,
         ReasonCounters<CommentEvent> comments,
         ReasonCounters<FilterOutcome> filter,
+        ReasonCounters<NewPostOutcome> newPosts,
         ViewCounters views,
         GatewayCounters gateways) {
     /** All counters at 0. */
@@ -49,6 +51,7 @@ public record HttpCounters(
                 new ReasonCounters<>(VisitorEvent.class),
                 new ReasonCounters<>(CommentEvent.class),
                 new ReasonCounters<>(FilterOutcome.class),
+                new ReasonCounters<>(NewPostOutcome.class),
                 new ViewCounters(new LongAdder(), new LongAdder(), new AtomicLong(), new LongAdder()),
                 new GatewayCounters(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
@@ -113,6 +116,15 @@ public record HttpCounters(
         LATE
     }
 
+    /** The decision about an end user's write to an unknown post. */
+    public enum NewPostOutcome implements Label {
+        ADMITTED,
+        /** The id does not match {@code new-post-pattern}. */
+        NOT_ALLOWED,
+        /** A limit on new posts was exhausted. */
+        RATE_LIMITED
+    }
+
     /** Why a request was shed. The same request would be accepted when there is less load. */
     public enum ShedReason implements Label {
         /** Too many taps wait for a writer. */
@@ -129,6 +141,8 @@ public record HttpCounters(
         WATCHERS,
         /** Too many clients follow the changes. */
         FOLLOWERS,
+        /** All end users together have created too many posts. */
+        NEW_POSTS,
         /** This user or address has sent too many requests. */
         RATE
     }

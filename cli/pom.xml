@@ -154,7 +154,7 @@
   </build>
 
   <profiles>
-    <!-- The browser harness and TestCluster; a quick build has no test jar of them. -->
+    <!-- The browser harness, TestCluster and Property; a quick build has no test jar of them. -->
     <profile>
       <id>browser</id>
       <activation>
@@ -163,6 +163,12 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>dev.likewise</groupId>
+          <artifactId>likewise-crdt</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>dev.likewise</groupId>
           <artifactId>likewise-node</artifactId>

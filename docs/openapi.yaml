@@ -725,7 +725,8 @@ paths:
       summary: Move a visitor's likes to the user's account.
       description: |
         Repeat the request while `more` is true, and after each 503. A repeated request does no harm. If another account
-        has adopted the visitor, `adopted` is 0. The answer is 404 unless `auth` has `visitor`.
+        has adopted the visitor, `adopted` is 0. A like that the filter hook refuses or holds stays with the visitor.
+        The answer is 404 unless `auth` has `visitor`.
       parameters:
         - $ref: "#/components/parameters/user"
         - $ref: "#/components/parameters/userQuery"
@@ -1147,6 +1148,8 @@ paths:
           $ref: "#/components/responses/PostReactions"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "409":
           $ref: "#/components/responses/Conflict"
         "503":
@@ -1206,6 +1209,8 @@ paths:
           $ref: "#/components/responses/Share"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -1260,6 +1265,8 @@ paths:
           $ref: "#/components/responses/Save"
         "400":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Filtered"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -3535,7 +3542,9 @@ components:
           description: the shard of the key
           type: integer
     Id:
-      description: 1 to 128 bytes of UTF-8 without control characters
+      description: >-
+        1 to 128 bytes of UTF-8 without control characters. A request must not use a reserved id: U+10FFFF, or one that
+        begins with `~`, lowercase letters and a colon. Only back ends and operators may name a visitor as a user.
       type: string
       minLength: 1
       maxLength: 128

@@ -1,5 +1,6 @@
 package dev.likewise.node.config;
 
+import com.google.re2j.PatternSyntaxException;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.ReplicationSettings;
 import dev.likewise.replication.link.GossipSettings;
@@ -46,8 +47,10 @@ public final class NodeConfig {
                     .filter(name -> !given.containsKey(name))
                     .forEach(name -> values.put(name, List.of(0)));
         }
-        if (values.get("rate-address").equals(List.of(0)) && !given.containsKey("address-share")) {
-            values.put("address-share", List.of(0));
+        if (values.get("rate-address").equals(List.of(0))) {
+            Stream.of("address-share", "rate-new-posts", "rate-new-posts-total")
+                    .filter(name -> !given.containsKey(name))
+                    .forEach(name -> values.put(name, List.of(0)));
         }
         if (given.containsKey("tls-cert-file") && !given.containsKey("connections-max")) {
             values.put("connections-max", List.of(MemoryShares.here().connections(true)));
@@ -204,6 +207,7 @@ public final class NodeConfig {
         Stream.of("jwt-issuer", "jwt-audience")
                 .forEach(name -> require(!has(name) || settings.access().isJwt(), name, "with auth jwt"));
         checkVisitors();
+        checkNewPostPattern();
         List<String> reactions = settings.comments().reactionNames();
         require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
@@ -222,6 +226,14 @@ public final class NodeConfig {
             Stream.of("http", "admin", "gossip").forEach(other -> differ("redis", other));
             loopback(redis, "redis", settings.access().isJwt() && has("tls-cert-file"), "auth jwt and tls-cert-file");
         });
+    }
+
+    private void checkNewPostPattern() {
+        try {
+            settings.newPosts().compiledPattern();
+        } catch (PatternSyntaxException e) {
+            require(false, "new-post-pattern", "a regular expression in RE2 syntax; " + e.getDescription());
+        }
     }
 
     private void checkVisitors() {

@@ -11,6 +11,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.ThroughGateway;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.config.AddressBlock;
+import dev.likewise.node.config.NewPostSettings;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.limit.RateSettings.Rate;
@@ -45,7 +46,9 @@ class VisitorRoutesTest {
                 .access()
                 .trustedProxies();
         return TestNodes.withVisitors(
-                TestNodes.VISITOR_KEY, 0, new RateSettings(Rate.OFF, Rate.OFF, trusted, 1_000, 60, burst));
+                TestNodes.VISITOR_KEY,
+                0,
+                new RateSettings(Rate.OFF, Rate.OFF, trusted, 1_000, 60, burst, NewPostSettings.OFF));
     }
 
     private static HttpResponse<String> visit(RunningNode node, String... headers) {
@@ -240,8 +243,8 @@ class VisitorRoutesTest {
     @ValueSource(ints = {1, 2, 3, 4})
     void anAdoptionThatBreaksOffLosesNothingAndTheNextOneEndsIt(int writes) {
         try (RunningNode node = TestNodes.withVisitors()) {
-            node.like("a", VISITOR);
-            node.like("b", VISITOR);
+            VisitorCases.like(node, "a");
+            VisitorCases.like(node, "b");
             AtomicInteger left = new AtomicInteger(writes);
             node.node.deliverBy((tap, completion) -> {
                 if (left.decrementAndGet() == 0) {

@@ -1,16 +1,15 @@
 package dev.likewise.node.http.audience;
 
-import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.audience.WaitingViews.View;
+import dev.likewise.node.http.likes.Admission;
 import dev.likewise.node.http.likes.Answers;
 import dev.likewise.node.http.likes.LikesApi;
 import dev.likewise.node.http.likes.Services;
-import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters.ViewCounters;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
@@ -27,13 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
 public final class AudienceApi implements AutoCloseable {
-    /** A caller with this scope may name any viewers. */
-    public static final String VIEWS_SCOPE = "views:write";
-
     private static final Set<String> FIELDS = Set.of("post", "viewer");
     private static final int LINES_MAX = 10_000;
     private static final int USUAL_BYTES = 1_024;
@@ -41,16 +38,14 @@ public final class AudienceApi implements AutoCloseable {
     private final Services services;
     private final HotPosts hot;
     private final AudienceSettings settings;
-    private final ObjIntConsumer<String> viewsOfUsers;
     private final StoredSketches stored;
     private final WaitingViews waiting;
 
-    public AudienceApi(HttpBackend backend, Services services, RateLimits rates, AudienceSettings settings) {
+    public AudienceApi(HttpBackend backend, Services services, AudienceSettings settings) {
         ViewCounters counters = services.counters().views();
         this.services = services;
         this.hot = backend.observed().hotPosts();
         this.settings = settings;
-        this.viewsOfUsers = rates.forViews(settings.userPerMinute());
         this.stored = new StoredSketches(backend.taps(), backend.reads(), backend.view(), counters);
         this.waiting = new WaitingViews(
                 stored,
@@ -110,7 +105,7 @@ public final class AudienceApi implements AutoCloseable {
     private final class ViewsRoute implements Route {
         @Override
         public Optional<String> bulkScope() {
-            return Optional.of(VIEWS_SCOPE);
+            return Optional.of(Admission.VIEWS_SCOPE);
         }
 
         @Override
@@ -122,11 +117,15 @@ public final class AudienceApi implements AutoCloseable {
 
         @Override
         public void handle(Request request, Responder responder) {
-            services.respondFromDisk(responder, () -> take(request));
+            services.pool().run(responder, () -> {
+                List<View> views = parse(request);
+                List<String> posts = views.stream().map(View::post).toList();
+                services.admission().admitViews(request, posts, responder, () -> responder.respond(take(request, views)));
+            });
         }
 
-        private Response take(Request request) {
-            boolean backEnd = request.caller().has(VIEWS_SCOPE);
+        private List<View> parse(Request request) {
+            boolean backEnd = request.caller().has(Admission.VIEWS_SCOPE);
             List<View> views = new ArrayList<>();
             int number = 0;
             for (byte[] line : JsonFields.lines(request.body(), backEnd ? LINES_MAX : LikesApi.POSTS_MAX)) {
@@ -135,10 +134,12 @@ public final class AudienceApi implements AutoCloseable {
                     views.add(view(request, number, line));
                 }
             }
-            if (!backEnd && !views.isEmpty()) {
-                viewsOfUsers.accept(services.credentials().requireUser(request), views.size());
-            }
-            waiting.add(backEnd ? Client.TRUSTED : request.chargedTo(), views);
+            return views;
+        }
+
+        private Response take(Request request, List<View> views) {
+            // A back end's request that a gateway has forwarded still carries the back end's address.
+            waiting.add(request.caller().has(Admission.VIEWS_SCOPE) ? Client.TRUSTED : request.chargedTo(), views);
             JsonBytes json = new JsonBytes(USUAL_BYTES).plain("{\"accepted\":");
             return Response.of(
                     HttpResponseStatus.ACCEPTED,
@@ -154,16 +155,13 @@ public final class AudienceApi implements AutoCloseable {
                 json.requireOnly(FIELDS);
                 post = Query.checkedId("post", json.text("post"));
                 viewer = json.has("viewer") || request.caller().user() == null
-                        ? Query.checkedId("viewer", json.text("viewer"))
+                        ? Query.checkedAccountOrVisitor("viewer", json.text("viewer"))
                         : request.caller().user();
-                if (Subject.post(post).isLikesOfComment()) {
-                    throw ProblemException.field("post", "post: the id of a comment (expected: a post)");
-                }
             } catch (ProblemException wrong) {
                 throw ProblemException.field("body", "line " + number + ": " + wrong.getMessage());
             }
             if (!viewer.equals(request.caller().user())) {
-                services.credentials().requireScope(request, VIEWS_SCOPE);
+                services.credentials().requireScope(request, Admission.VIEWS_SCOPE);
             }
             return new View(post, viewer);
         }

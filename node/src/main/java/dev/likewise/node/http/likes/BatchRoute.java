@@ -41,7 +41,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * many homes.
  */
 final class BatchRoute implements Route {
-    private static final String SCOPE = "likes:batch";
     private static final int RETRY_SECONDS = 1;
 
     private final Services services;
@@ -57,7 +56,7 @@ final class BatchRoute implements Route {
 
     @Override
     public Optional<String> bulkScope() {
-        return Optional.of(SCOPE);
+        return Optional.of(Admission.BATCH_SCOPE);
     }
 
     @Override
@@ -73,7 +72,7 @@ final class BatchRoute implements Route {
 
     @Override
     public void handle(Request request, Responder responder) {
-        services.credentials().requireScope(request, SCOPE);
+        services.credentials().requireScope(request, Admission.BATCH_SCOPE);
         if (running.incrementAndGet() > batchesMax) {
             running.decrementAndGet();
             throw tooMany();
@@ -177,7 +176,7 @@ final class BatchRoute implements Route {
 
         private TapRequest tap(JsonFields json, long arrivedAfter) {
             json.requireOnly(FIELDS);
-            String user = Query.checkedId("user", json.text("user"));
+            String user = Query.checkedAccountOrVisitor("user", json.text("user"));
             String post = Query.checkedId("post", json.text("post"));
             json.require("action");
             boolean like = json.oneOf("action", "", "like", "unlike").equals("like");

@@ -165,7 +165,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
     private static String idOf(byte[] text) {
         try {
             JsonFields message = JsonFields.read("message", text);
-            return message.has("id") ? Query.checkedId("id", message.text("id")) : null;
+            return message.has("id") ? Query.checkedInternalId("id", message.text("id")) : null;
         } catch (ProblemException e) {
             return null;
         }
@@ -300,7 +300,7 @@ final class LiveSocket implements WebSocket.Handler, Viewing.Form, Awaiting {
                 TapRequest tap = new TapRequest(
                                 RegisterKey.like(post, user), like, false, session.tapOn(post), age, key)
                         .reacting(reaction);
-                services.taps().take(tap, reply);
+                services.taps().take(request, tap, reply);
             });
         });
     }

@@ -10,7 +10,7 @@ FROM ${BASE}
 ADD likewise.tar /opt/likewise/
 COPY start healthy /opt/likewise/
 RUN ln -s /opt/likewise/likewise /usr/local/bin/likewise \
- && mkdir /data /backups \
+ && mkdir -m 700 /data /backups \
  && chown 10001:10001 /data /backups
 
 # A number, because Kubernetes cannot check runAsNonRoot for a name.

@@ -3229,7 +3229,9 @@ components:
             type: string
             pattern: "^retry: [0-9]+\\n\\n((event: change|id: [A-Za-z0-9_.~-]+\\nevent: checkpoint|event: problem)\\ndata: \\{.*\\}\\n\\n)*$"
     Changes:
-      description: One page of an export. It may be empty although more follows.
+      description: >-
+        One page of an export. It may be empty although more follows. If the node has skipped rows that it cannot read,
+        the header `Likewise-Unreadable-Rows` has their number, and the export is incomplete.
       headers:
         Likewise-Cursor:
           required: true

@@ -183,7 +183,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The test jar shares the browser harness and TestCluster with other modules. It leaves out the tests. -->
+      <!-- The test jar shares the browser harness and the fixtures with other modules. It leaves out the tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -198,6 +198,8 @@
                 <include>dev/likewise/node/browser/**</include>
                 <include>dev/likewise/node/TestCluster*</include>
                 <include>dev/likewise/node/TestCells*</include>
+                <include>dev/likewise/node/store/Tampering*</include>
+                <include>dev/likewise/node/store/StoreFiles*</include>
               </includes>
               <excludes>
                 <exclude>**/*Test.class</exclude>

@@ -297,6 +297,48 @@ groups:
           summary: "the newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
           description: "Likes since that backup are only on the disks of the nodes. Make a backup now. Then find out why your job does not make them."
           runbook_url: docs/operations.md#likewisebackupold
+      - alert: LikewiseWorkerFailing
+        expr: likewise_worker_failing > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "worker {{ $labels.worker }} of {{ $labels.instance }} has failed"
+          description: "Stored likes are not affected, but the work of this worker is delayed. Find the cause in the log. The worker keeps running, and retries what is safe to retry."
+          runbook_url: docs/operations.md#likewiseworkerfailing
+      - alert: LikewiseWorkerStopped
+        expr: likewise_worker_stopped > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "worker {{ $labels.worker }} of {{ $labels.instance }} has stopped"
+          description: "Every acknowledged like is on disk. Save the log for a bug report, then restart the process."
+          runbook_url: docs/operations.md#likewiseworkerstopped
+      - alert: LikewiseRowsUnreadable
+        expr: likewise_unreadable_rows > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has skipped unreadable rows (rows: {{ $value }})"
+          description: "Exports, lists and counts of this node may lack these rows. Run an audit to find the rows, and check the disk."
+          runbook_url: docs/operations.md#likewiserowsunreadable
+      - alert: LikewiseStoreFilesDamaged
+        expr: likewise_damaged_store_files > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has missing or truncated store files (files: {{ $value }})"
+          description: "The node may still serve requests, but its next start will fail or lose data. Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."
+          runbook_url: docs/operations.md#likewisestorefilesdamaged
+      - alert: LikewiseRecoveryIncomplete
+        expr: likewise_incomplete_recoveries > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not recovered all writes from a quarantined store"
+          description: "Some acknowledged likes may exist only in the quarantined store. Keep that store. Remove the cause of the failure, or read the recovery report."
+          runbook_url: docs/operations.md#likewiserecoveryincomplete
 
   # The number and share of failed or late taps and reads, by node. A 4xx answer is no failure, because the client
   # caused it. Without good answers their series is missing, so `or` adds a zero.

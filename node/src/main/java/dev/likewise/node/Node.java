@@ -17,6 +17,7 @@ import dev.likewise.node.http.Neighbours;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.peer.Addresses;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -102,19 +103,21 @@ public final class Node implements AutoCloseable {
      */
     private void ended(NodeInstance doubted, String why) {
         LOG.error("starting over: {}", why);
-        new Thread(() -> startOver(doubted, why), "likewise-start-over").start();
+        Worker worker = doubted.supervisor().worker("start-over");
+        worker.retry(() -> {
+            startOver(doubted, why);
+            worker.cancel();
+        });
     }
 
-    private void startOver(NodeInstance doubted, String why) {
+    private void startOver(NodeInstance doubted, String why) throws InterruptedException {
         replacing.lock();
         try {
             // The old instance serves reads until the disk has taken the note and has room for the next one.
-            if (untilDone(() -> doubted.giveUp(why))) {
+            if (untilDone(() -> doubted.giveUp(why)) && closed.getCount() > 0) {
                 doubted.end();
                 untilDone(() -> instance = NodeInstance.start(config, regions, this::ended));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
             replacing.unlock();
         }

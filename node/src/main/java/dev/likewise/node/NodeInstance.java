@@ -44,6 +44,7 @@ import dev.likewise.node.peer.ShardInbox;
 import dev.likewise.node.peer.SiblingLinks;
 import dev.likewise.node.redis.RedisServer;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.LinkDriver;
 import dev.likewise.replication.link.LinkDriver.LinkEvent;
@@ -89,6 +90,7 @@ final class NodeInstance implements AutoCloseable {
 
     private final NodeConfig config;
     private final Optional<LocalRegions> regions;
+    private final Supervisor supervisor = new Supervisor();
     private final DataHome home;
     private final SystemClock clock = new SystemClock();
     private final Engine engine;
@@ -125,6 +127,7 @@ final class NodeInstance implements AutoCloseable {
             BiConsumer<NodeInstance, String> ended) {
         this.config = config;
         this.regions = regions;
+
         this.home = home;
         ReplicaId self = store.identity().replica();
         engine = new Engine(
@@ -134,14 +137,20 @@ final class NodeInstance implements AutoCloseable {
                 clock,
                 Stepper.Factory.replicas(
                         config.replica(), self, () -> joining ? home.files().beginning() : Beginning.SETTLED),
-                store,
-                home::reopen);
-        cell = new LocalCell(config.settings().node().cell(), config.placement(), engine);
+                store.supervisedBy(supervisor),
+                () -> home.reopen().supervisedBy(supervisor),
+                supervisor);
+        cell = new LocalCell(config.settings().node().cell(), config.placement(), engine, supervisor);
         engine.watchCommits(cell);
         backups = new StoreBackups(
-                home.files(), config.settings().node().backupDir(), engine::store, () -> joining, Clock.systemUTC());
-        eraser = new Eraser(config, engine, cell, home.files(), clock);
-        watch = new DataWatch(home.files().dir(), engine::diskGone);
+                home.files(),
+                config.settings().node().backupDir(),
+                engine::store,
+                () -> joining,
+                Clock.systemUTC(),
+                supervisor);
+        eraser = new Eraser(config, engine, cell, home.files(), clock, supervisor);
+        watch = new DataWatch(home.files().dir(), () -> (RocksNodeStore) engine.store(), engine::diskGone, supervisor);
         engine.whenDoubted(why -> ended.accept(this, why));
         Beginning beginning = home.files().beginning();
         if (beginning != Beginning.SETTLED) {
@@ -150,10 +159,16 @@ final class NodeInstance implements AutoCloseable {
         }
         founder = new LoneFounder(self, engine.members(), !joining, engine::views);
         LocalNode local = new LocalNode(self, engine::members, engine::views);
-        links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox());
+        links = new PeerLinks(PeerSettings.of(config), local, clock::now, this::gossip, new Inbox(), supervisor);
         division = new Division(
-                cell, engine, links, clock, config.settings().engine().divisionPercent(), this::recoversTaps);
-        tapRecovery = new TapRecovery(home, engine, division::handsOver);
+                cell,
+                engine,
+                links,
+                clock,
+                config.settings().engine().divisionPercent(),
+                this::recoversTaps,
+                supervisor);
+        tapRecovery = new TapRecovery(home, engine, division::handsOver, supervisor);
         siblings = new SiblingLinks(
                 config.siblings(),
                 config.placement().shards(),
@@ -163,7 +178,7 @@ final class NodeInstance implements AutoCloseable {
                 new SiblingLinks.Taking(() -> notReady().isEmpty(), engine::answer));
         engine.holdAnswersIn(siblings::hold);
         receipts = new SiblingReceipts(
-                home.files(), engine, clock, config.settings().store().receiptTtlMillis(), links::onLoop);
+                home.files(), engine, clock, config.settings().store().receiptTtlMillis(), links::onLoop, supervisor);
         siblings.region().exchangeReceipts(receipts);
         engine.whenPending(receipts::beginRound);
         engine.arriving(true);
@@ -179,9 +194,10 @@ final class NodeInstance implements AutoCloseable {
                         engine::deliver),
                 Clock.systemUTC(),
                 System::nanoTime,
-                new SplittableRandom());
+                new SplittableRandom(),
+                supervisor);
         seeksFormerLives = home.files().mayHaveFormerLives();
-        warnings = new Warnings(this::servers, links, this::namesakes, Clock.systemUTC());
+        warnings = new Warnings(this::servers, links, this::namesakes, Clock.systemUTC(), supervisor);
         View view = new View();
         HttpCounters counters = new HttpCounters();
         metrics = new NodeMetrics(sources(view, counters));
@@ -194,7 +210,8 @@ final class NodeInstance implements AutoCloseable {
                         metrics::readings,
                         links::healthOfPeers,
                         clock::ticks,
-                        Clock.systemUTC()));
+                        Clock.systemUTC()),
+                supervisor);
         links.tellHealth(health::note);
         backend = new HttpBackend(
                 engine,
@@ -211,7 +228,7 @@ final class NodeInstance implements AutoCloseable {
                 division,
                 config.settings().access().chaos() ? Optional.of(new LocalFaults()) : Optional.empty(),
                 config.effective(),
-                new Observed(counters, metrics.requests(), metrics, engine.hotPosts()),
+                new Observed(counters, metrics.requests(), metrics, engine.hotPosts(), supervisor),
                 Clock.systemUTC());
     }
 
@@ -236,6 +253,9 @@ final class NodeInstance implements AutoCloseable {
                 () -> warnings.fileTroubles().size(),
                 backups::newest,
                 () -> backups.failure().isPresent(),
+                supervisor,
+                () -> watch.damagedFiles().size(),
+                () -> tapRecovery.incomplete().size(),
                 () -> clock.now().wallMicros(),
                 Clock.systemUTC());
     }
@@ -251,7 +271,9 @@ final class NodeInstance implements AutoCloseable {
                 warnings.fileTroubles(),
                 servers().flatMap(NodeHttp::limitsHint),
                 backups.failure(),
-                eraser.scrubFailure());
+                eraser.scrubFailure(),
+                watch.damagedFiles(),
+                tapRecovery.incomplete());
     }
 
     /** The limit for all members' logs. The own log is kept for peers and for consumers of events. */
@@ -399,7 +421,7 @@ final class NodeInstance implements AutoCloseable {
 
     /** Why this node is no home, and why balancers should avoid it. A node that leaves still takes what comes. */
     private Optional<String> notReady() {
-        return closing.get() ? LEAVING : engine.refusal();
+        return closing.get() ? LEAVING : engine.refusal().or(supervisor::whyStopped);
     }
 
     private boolean isDialled(String address) {
@@ -468,6 +490,10 @@ final class NodeInstance implements AutoCloseable {
 
     InetSocketAddress gossipAddress() {
         return gossipAddress;
+    }
+
+    Supervisor supervisor() {
+        return supervisor;
     }
 
     LocalCell cell() {

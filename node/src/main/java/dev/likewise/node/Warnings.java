@@ -4,6 +4,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.peer.PeerLinks;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,9 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Warnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
-    private static final long PERIOD_MILLIS = 10_000;
+    private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final Duration AGAIN = Duration.ofDays(1);
 
     private final Supplier<Optional<NodeHttp>> http;
@@ -34,17 +33,19 @@ final class Warnings implements AutoCloseable {
     private final Supplier<List<ReplicaId>> namesakes;
     private final Clock clock;
     private final Map<String, Instant> said = new HashMap<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread looking = new Thread(task, "likewise-warnings");
-        looking.setDaemon(true);
-        return looking;
-    });
+    private final Worker worker;
 
     /**
      * @param http the servers; empty while there are none
      * @param namesakes the other members with this node's region and name
      */
-    Warnings(Supplier<Optional<NodeHttp>> http, PeerLinks links, Supplier<List<ReplicaId>> namesakes, Clock clock) {
+    Warnings(
+            Supplier<Optional<NodeHttp>> http,
+            PeerLinks links,
+            Supplier<List<ReplicaId>> namesakes,
+            Clock clock,
+            Supervisor supervisor) {
+        this.worker = supervisor.worker("warnings");
         this.http = http;
         this.links = links;
         this.namesakes = namesakes;
@@ -52,7 +53,7 @@ final class Warnings implements AutoCloseable {
     }
 
     void start() {
-        thread.scheduleWithFixedDelay(() -> log(all()), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        worker.repeat(Duration.ZERO, PERIOD, () -> log(all()));
     }
 
     /** The validity of all certificates that this node presents. */
@@ -104,6 +105,6 @@ final class Warnings implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        worker.cancel();
     }
 }

@@ -304,7 +304,7 @@ class PlantedDriftTest {
     }
 
     @Test
-    void rowThatCannotBeReadIsReportedAndTheOtherShardsAreRead() {
+    void unreadableRowIsReportedAndAllOtherRowsAreAudited() {
         int shard = cluster.get("us").view().placement().shardOf(OF_US);
         cluster.stop("us");
         Tampering.garbleEdge(dir.resolve("us"), shard, OF_US);
@@ -312,7 +312,9 @@ class PlantedDriftTest {
         AuditReport report = audit(us, false);
         assertThat(only(report, Kind.UNREADABLE).detail()).contains("a row of edges cannot be read");
         assertThat(only(report, Kind.UNREADABLE).shard()).isEqualTo(shard);
-        assertThat(report.shards()).hasSize(3);
+        assertThat(only(report, Kind.UNREADABLE).post()).contains(POST);
+        assertThat(kinds(report)).containsExactly(Kind.UNREADABLE);
+        assertThat(report.shards()).hasSize(4);
         assertThat(us.audits().summary().checkedAt()).isEmpty();
     }
 

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.prometheus.Scrape;
 import dev.likewise.node.security.CapturedLog;
 import dev.likewise.node.security.TestAuthority;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -112,7 +113,7 @@ class WarningsTest {
     void whatWasSaidIsSaidAgainADayLaterAndNotBefore() {
         MovedClock clock = new MovedClock();
         try (CapturedLog log = new CapturedLog();
-                Warnings warnings = new Warnings(Optional::empty, null, List::of, clock)) {
+                Warnings warnings = new Warnings(Optional::empty, null, List::of, clock, new Supervisor())) {
             warnings.log(List.of(FIRST));
             clock.now = clock.now.plus(Duration.ofHours(23));
             warnings.log(List.of(FIRST, SECOND));

@@ -4,13 +4,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
+import java.util.Set;
+import java.util.Timer;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** Everything points one way: crdt, replication, node, cli; and what is pure stays pure. */
 @AnalyzeClasses(packages = "dev.likewise", importOptions = ArchitectureTest.MainClasses.class)
@@ -113,6 +122,29 @@ class ArchitectureTest {
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(System.class, "nanoTime");
+
+    @ArchTest
+    static final ArchRule NODES_AND_GATEWAYS_START_ONLY_SUPERVISED_WORK = noClasses()
+            .that()
+            .resideInAPackage("dev.likewise.node..")
+            .and()
+            .resideOutsideOfPackage("dev.likewise.node.work..")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "starts a thread or a periodic task", ArchitectureTest::startsUnsupervisedWork))
+            .because("its failure would go unnoticed; use the Supervisor");
+
+    private static boolean startsUnsupervisedWork(JavaAccess<?> access) {
+        String name = access.getName();
+        if (name.equals("<init>")) {
+            return Stream.of(Thread.class, ThreadFactory.class, ExecutorService.class, Timer.class)
+                    .anyMatch(access.getTargetOwner()::isAssignableTo);
+        }
+        return access.getTargetOwner().isEquivalentTo(Executors.class)
+                || access.getTargetOwner().isEquivalentTo(ForkJoinPool.class)
+                || Set.of("scheduleAtFixedRate", "scheduleWithFixedDelay", "runAsync", "supplyAsync")
+                        .contains(name);
+    }
 
     @ArchTest
     static final ArchRule METRICS_ONLY_OBSERVE = noClasses()

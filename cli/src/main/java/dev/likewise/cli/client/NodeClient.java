@@ -241,6 +241,10 @@ public final class NodeClient implements AutoCloseable {
                 .orElseThrow(() -> new JsonException("no Likewise-Cursor in a page of the feed"));
     }
 
+    private static long unreadableRows(HttpAnswer answer) {
+        return answer.header("Likewise-Unreadable-Rows").map(Long::parseLong).orElse(0L);
+    }
+
     private static boolean hasMore(HttpAnswer answer) {
         return answer.header("Likewise-More").orElse("").equals("true");
     }
@@ -250,6 +254,7 @@ public final class NodeClient implements AutoCloseable {
      * @param isBehind whether the node lacks changes that are before the cursor
      * @param missingCells the cells whose changes a gateway could not read; empty if there are none
      * @param replicas only in an export: a hash of each replica that the cluster ever had
+     * @param unreadableRows only in an export: how many rows the node has left out of this page
      */
     public record ChangesPage(
             List<Change> changes,
@@ -257,7 +262,8 @@ public final class NodeClient implements AutoCloseable {
             boolean more,
             boolean isBehind,
             String missingCells,
-            List<String> replicas) {
+            List<String> replicas,
+            long unreadableRows) {
         private static ChangesPage of(HttpAnswer answer) {
             return new ChangesPage(
                     Change.decode(answer.body()),
@@ -267,7 +273,8 @@ public final class NodeClient implements AutoCloseable {
                     answer.header("Likewise-Missing-Cells").orElse(""),
                     answer.header("Likewise-Replicas")
                             .map(all -> List.of(all.split(",")))
-                            .orElse(List.of()));
+                            .orElse(List.of()),
+                    NodeClient.unreadableRows(answer));
         }
     }
 
@@ -277,13 +284,15 @@ public final class NodeClient implements AutoCloseable {
      * @param lines one JSON object each, as the node wrote it
      * @param next the cursor for the next page
      * @param more whether the next page is available now
+     * @param unreadableRows only in an export: how many rows the node has left out of this page
      */
-    public record FeedPage(List<String> lines, String next, boolean more) {
+    public record FeedPage(List<String> lines, String next, boolean more, long unreadableRows) {
         static FeedPage of(HttpAnswer answer) {
             return new FeedPage(
                     new String(answer.body(), StandardCharsets.UTF_8).lines().toList(),
                     cursor(answer),
-                    hasMore(answer));
+                    hasMore(answer),
+                    NodeClient.unreadableRows(answer));
         }
     }
 

@@ -109,7 +109,7 @@ public final class ChangesCommand extends ClientCommand {
                 isAway = true;
                 output.note(e.getMessage() + "; trying again");
             }
-            return new FeedPage(List.of(), cursor, false);
+            return new FeedPage(List.of(), cursor, false, 0);
         }
     }
 }

@@ -6,8 +6,8 @@ import dev.likewise.cli.client.Nearest;
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
-import dev.likewise.cli.consumer.MergedRegisters.Lines;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -99,6 +99,9 @@ public final class ExportCommand extends ClientCommand {
     private long comments;
     private long settings;
 
+    /** An upper bound, because two pages can meet the same unreadable row. */
+    private long skipped;
+
     public ExportCommand(Shell shell) {
         super(shell);
     }
@@ -179,6 +182,7 @@ public final class ExportCommand extends ClientCommand {
                 page = patiently(() -> part.page(what, after), output);
                 writer.write(page.lines());
                 lines += page.lines().size();
+                skipped += page.unreadableRows();
                 if (progress) {
                     output.progress(page.more() ? Text.count(lines, "line") + " read" : "");
                 }
@@ -221,26 +225,24 @@ public final class ExportCommand extends ClientCommand {
         try (Scratch directory = new Scratch(scratch, shell, output);
                 MergedRegisters deferred = MergedRegisters.in(directory.resolve("comments"))) {
             Writer buffer = new BufferedWriter(out, BUFFER_BYTES);
-            Lines dump = line -> {
+            DumpConverter dump = new DumpConverter(line -> {
                 count(line);
                 buffer.append(ndjson ? json(line) : csv(line)).append('\n');
-            };
+            });
             buffer.write(ndjson ? "" : CSV_HEADER);
             read(source, "everything", page -> convert(page, deferred, dump), output);
             deferred.writeTo(dump);
+            skipped += dump.skipped();
             buffer.flush();
         }
     }
 
-    private static void convert(List<String> page, MergedRegisters deferred, Lines dump) throws IOException {
+    private static void convert(List<String> page, MergedRegisters deferred, DumpConverter dump) throws IOException {
         for (Change change : Change.decode(Ids.utf8(String.join("\n", page)))) {
             if (DumpLine.involvesComments(change.key().subject())) {
                 deferred.merge(change);
             } else {
-                Optional<DumpLine> line = DumpLine.of(change, comment -> Optional.empty());
-                if (line.isPresent()) {
-                    dump.add(line.get());
-                }
+                dump.convert(change, comment -> Optional.empty());
             }
         }
     }
@@ -261,6 +263,12 @@ public final class ExportCommand extends ClientCommand {
             output.result(json, summary);
         } else {
             output.note(summary);
+        }
+        if (skipped > 0) {
+            throw new Failure(
+                    ExitCode.NO,
+                    "the export is incomplete, because up to " + Text.count(skipped, "unreadable row")
+                            + " had to be left out: export from another node, or run 'likewise audit'");
         }
         return ExitCode.OK;
     }

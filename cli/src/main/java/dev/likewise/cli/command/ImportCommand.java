@@ -6,6 +6,7 @@ import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Unreachable;
 import dev.likewise.cli.command.Transfer.Comparison;
 import dev.likewise.cli.command.Transfer.Tally;
+import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.Rebuild;
@@ -200,7 +201,12 @@ public final class ImportCommand extends ClientCommand {
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
             Instant last = new Rebuild(registers)
                     .read(input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
-            registers.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
+            DumpConverter lines = new DumpConverter(
+                    line -> out.append(ExportCommand.json(line)).append('\n'));
+            registers.writeTo(lines);
+            if (lines.skipped() > 0) {
+                output.warning("skipping " + Text.count(lines.skipped(), "malformed row") + " of the archive");
+            }
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));
         }

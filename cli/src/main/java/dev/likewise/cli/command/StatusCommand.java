@@ -156,7 +156,7 @@ public final class StatusCommand extends ClientCommand {
         } else {
             output.line(Text.printable("gateway " + status.region() + "/" + status.gateway() + ", "
                     + (status.mapVersion() == 0 ? "no map yet" : "map version " + status.mapVersion())));
-            output.verdict(status.reachesAllCells(), Text.printable(state(status)));
+            output.verdict(status.isHealthy(), Text.printable(state(status)));
             Table table = new Table("CELL", "USERS", "NODE", "ADMIN", "LINK");
             for (GatewayStatus.Cell cell : status.cells()) {
                 cell.links()
@@ -173,7 +173,7 @@ public final class StatusCommand extends ClientCommand {
                     .filter(link -> !link.up())
                     .forEach(link -> output.line(Text.printable(link.url() + ": " + link.trouble())));
         }
-        return status.reachesAllCells() ? ExitCode.OK : ExitCode.NO;
+        return status.isHealthy() ? ExitCode.OK : ExitCode.NO;
     }
 
     private static String state(GatewayStatus status) {
@@ -181,7 +181,11 @@ public final class StatusCommand extends ClientCommand {
             return "not ready: " + String.join("; ", status.reasons());
         }
         List<String> lost = status.cellsNotReached();
-        return lost.isEmpty() ? "ready" : "ready, but reaches no node of: " + String.join(", ", lost);
+        List<String> issues = new ArrayList<>(status.workerFailures());
+        if (!lost.isEmpty()) {
+            issues.add(0, "reaches no node of: " + String.join(", ", lost));
+        }
+        return issues.isEmpty() ? "ready" : "ready, but " + String.join("; ", issues);
     }
 
     /** A line for each node, also for nodes that are not reached: an operator looks for these. */
@@ -212,7 +216,7 @@ public final class StatusCommand extends ClientCommand {
                 reached.add(status.replica());
                 healths.add(seen.health().value());
             } catch (IsGateway e) {
-                ready &= e.status().reachesAllCells();
+                ready &= e.status().isHealthy();
                 List<GatewayStatus.Link> links = e.status().cells().stream()
                         .flatMap(cell -> cell.links().stream())
                         .toList();

@@ -172,6 +172,12 @@ public final class Follower {
             }
             while (read.isPresent()) {
                 ChangesPage page = read.get();
+                if (page.unreadableRows() > 0) {
+                    LOG.error(
+                            "The export lacks {} unreadable rows of {}, so this consumer takes them for removed; run 'likewise audit' there",
+                            page.unreadableRows(),
+                            nodes.get(current).url());
+                }
                 consumer.exported(page.changes());
                 if (!page.more()) {
                     consumer.exportEnds(page.cursor());

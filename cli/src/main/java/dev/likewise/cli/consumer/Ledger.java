@@ -9,10 +9,10 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Change;
+import dev.likewise.node.security.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -128,8 +128,9 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
         RocksDB.loadLibrary();
         Ledger ledger = new Ledger(directory, listener, clock);
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             ledger.db = RocksDB.open(ledger.options, directory.toString());
+            PrivateFiles.restrict(directory);
             ledger.exportNumber = number(ledger.db.get(EXPORT_NUMBER));
             return ledger;
         } catch (IOException | RocksDBException e) {

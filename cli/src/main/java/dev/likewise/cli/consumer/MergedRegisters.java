@@ -6,7 +6,6 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
-import dev.likewise.node.http.admin.DumpLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +32,6 @@ public final class MergedRegisters implements AutoCloseable {
     private static final byte REGISTERS = 'r';
     /** The id of a comment → relation, subject. Lines about a comment need its post, which may be in another shard. */
     private static final byte PLACES = 'p';
-
-    /** Receives the converted lines. */
-    @FunctionalInterface
-    public interface Lines {
-        void add(DumpLine line) throws IOException;
-    }
 
     private final Path directory;
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
@@ -86,13 +79,10 @@ public final class MergedRegisters implements AutoCloseable {
     }
 
     /** Gives a line for each register that is present. */
-    public void writeTo(Lines lines) throws IOException {
+    public void writeTo(DumpConverter dump) throws IOException {
         try (RocksIterator at = db.newIterator()) {
             for (at.seek(new byte[] {REGISTERS}); at.isValid(); at.next()) {
-                Optional<DumpLine> line = DumpLine.of(Change.decode(at.value()).get(0), this::placeOf);
-                if (line.isPresent()) {
-                    lines.add(line.get());
-                }
+                dump.convert(Change.decode(at.value()).get(0), this::placeOf);
             }
             at.status();
         } catch (RocksDBException e) {

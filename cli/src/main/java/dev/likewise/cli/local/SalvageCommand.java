@@ -103,7 +103,7 @@ public final class SalvageCommand extends BaseCommand {
     private static String words(Report report) {
         return Text.count(report.taken(), "tap") + ", " + Text.grouped(report.redated()) + " with a later time, "
                 + Text.grouped(report.superseded()) + " superseded, " + Text.grouped(report.unjudgedRecords())
-                + " unjudged";
+                + " unjudged" + (report.skipped() == 0 ? "" : ", " + Text.grouped(report.skipped()) + " skipped");
     }
 
     private Map<String, Object> json(SetAside one) {
@@ -125,6 +125,7 @@ public final class SalvageCommand extends BaseCommand {
         json.put("redated", report.redated());
         json.put("superseded", report.superseded());
         json.put("unjudged_records", report.unjudgedRecords());
+        json.put("skipped", report.skipped());
         return json;
     }
 

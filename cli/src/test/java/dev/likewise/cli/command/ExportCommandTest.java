@@ -7,12 +7,16 @@ import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
 import dev.likewise.cli.FakeNode.Request;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCells;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.DiskFault;
+import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.gateway.Gateway;
+import dev.likewise.node.store.Tampering;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -137,6 +141,33 @@ class ExportCommandTest {
 
             assertThat(succeeds("export --timeout 20s " + admin).lines()).containsAll(dump());
             assertThat(run("export --of likes --timeout 1s " + admin).err()).contains("503");
+        }
+    }
+
+    @Test
+    void unreadableRowsAreLeftOutAndFailTheCommand() throws Exception {
+        RegisterKey garbled = RegisterKey.like("p0", "u5");
+        try (TestCells cells = new TestCells(dir.resolve("data"))) {
+            TestCluster cluster = cells.cell("a", "us");
+            Node node = cluster.get("us");
+            TestCluster.likes(node, 0, 20);
+            TestCluster.tap(node, Relation.COMMENT_PREFIX, "visitor", true).join();
+            int shard = node.view().placement().shardOf(garbled);
+            NodeConfig config = cluster.config("us").with("cell", "a").with("peer").with("admin", "127.0.0.1:" + node.adminAddress().getPort());
+            cluster.stop("us");
+            Tampering.garbleEdge(config.data(), shard, garbled);
+            Node again = cluster.start(config);
+            Path file = dir.resolve("all.csv");
+
+            CommandRun run = run("export " + file + " --admin " + url(again.adminAddress()));
+            CommandRun throughGateway =
+                    run("export --of likes --url " + url(cells.gateway("us").httpAddress()));
+
+            assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+            assertThat(run.err()).contains("the export is incomplete", "unreadable rows");
+            assertThat(Files.readAllLines(file)).hasSize(1 + 19);
+            assertThat(throughGateway.exitCode()).as(throughGateway.toString()).isEqualTo(ExitCode.NO);
+            assertThat(throughGateway.lines()).hasSize(19);
         }
     }
 

@@ -12,7 +12,10 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Change;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -98,6 +101,16 @@ class LedgerTest {
                 .filter(sum -> sum.getKey().subject().id().equals(post))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
+    }
+
+    @Test
+    void directoryIsOnlyForItsOwner() throws IOException {
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        open(NOW).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)))
+                .isEqualTo("rwx------");
     }
 
     @Test

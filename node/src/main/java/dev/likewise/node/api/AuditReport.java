@@ -120,7 +120,7 @@ public record AuditReport(
      * One error, or one difference that may become an error.
      *
      * @param shard {@link #NO_SHARD} for an unreadable row that belongs to no shard
-     * @param post empty where a row cannot be read. For replies and reports it is the comment. For a user's own rows it
+     * @param post empty where a key cannot be read. For replies and reports it is the comment. For a user's own rows it
      *     is the user's {@linkplain Erasure#receipt hash}
      * @param of what is counted, such as {@code visible comments}; empty for likes
      * @param user whose list has the wrong row; else empty
@@ -161,7 +161,7 @@ public record AuditReport(
             MEMBER_ROW_MISSING,
             /** A row in a member's list has no present register with the same time. */
             MEMBER_ROW_STRAY,
-            /** The store cannot read on. */
+            /** A row cannot be decoded, or the store cannot read on. */
             UNREADABLE,
             /** The register of a comment holds no comment. */
             DAMAGED_COMMENT

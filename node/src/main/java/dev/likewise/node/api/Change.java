@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
@@ -64,6 +65,21 @@ public record Change(
 
     public boolean present() {
         return weight > 0;
+    }
+
+    /** Whether the key and the body are valid for their relation. A malformed change has no line in a dump. */
+    public boolean isWellFormed() {
+        if (!present()) {
+            return true;
+        }
+        try {
+            if (Relation.holdsComments(key.subject().relation())) {
+                var unused = Comment.of(kind, body);
+            }
+            return !key.subject().equals(Subject.likesOfComment(""));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** The order of {@link Register#winsOver}. */

@@ -7,11 +7,18 @@ import java.util.List;
  *
  * @param gateway its name. A node's answer has no such member
  * @param reasons why the gateway is not ready
+ * @param workerFailures the name and the cause of each worker that is failing or has stopped
  * @param mapVersion 0 without a map
  * @param cells those of the map in the order of their users, then those that only the settings name
  */
 public record GatewayStatus(
-        String gateway, String region, boolean ready, List<String> reasons, long mapVersion, List<Cell> cells) {
+        String gateway,
+        String region,
+        boolean ready,
+        List<String> reasons,
+        List<String> workerFailures,
+        long mapVersion,
+        List<Cell> cells) {
 
     /** @param share the cell's part of all users, from 0 to 1 */
     public record Cell(String name, double share, List<Link> links) {
@@ -33,6 +40,11 @@ public record GatewayStatus(
     /** Whether the gateway can serve all users. */
     public boolean reachesAllCells() {
         return ready && cellsNotReached().isEmpty();
+    }
+
+    /** Whether the gateway can serve all users, and none of its workers fails. */
+    public boolean isHealthy() {
+        return reachesAllCells() && workerFailures.isEmpty();
     }
 
     /** The names of the cells that have users, and no link that is up. */

@@ -1,7 +1,8 @@
 package dev.likewise.node.api;
 
+import dev.likewise.node.work.Worker;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +23,11 @@ public final class PauseWatch {
     /** Shorter pauses look like a busy machine. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration BEAT = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(PauseWatch.class);
 
     private final LongSupplier nanos;
-    private final Thread thread = new Thread(this::run, "likewise-pauses");
-    private volatile boolean stopping;
+
     private volatile long seen;
     /** A moment within the last pause; at first a moment before all taps. */
     private volatile long pause;
@@ -39,22 +39,10 @@ public final class PauseWatch {
         this.pause = seen - TimeUnit.DAYS.toNanos(1);
     }
 
-    public void start() {
-        thread.setDaemon(true);
+    /** Begins to read the clock on a worker, which must have no other jobs. */
+    public void start(Worker worker) {
         seen = nanos.getAsLong();
-        thread.start();
-    }
-
-    public void stop() {
-        stopping = true;
-        LockSupport.unpark(thread);
-    }
-
-    private void run() {
-        while (!stopping) {
-            look();
-            LockSupport.parkNanos(BEAT_NANOS);
-        }
+        worker.repeat(BEAT, this::look);
     }
 
     /** Reads the clock, and notes a pause if there was one. */

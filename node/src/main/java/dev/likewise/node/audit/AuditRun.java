@@ -23,8 +23,10 @@ import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.UnreadableRow;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,10 @@ final class AuditRun {
     private final Set<AuditFinding> undecidedBefore;
     private final Map<Place, Suspect> suspects = new LinkedHashMap<>();
     private final MemberRowAudit rows;
+    private final Set<UnreadableRow> skippedRows = new HashSet<>();
+
+    /** The sums of these subjects lack a row, so they must be neither compared nor repaired. */
+    private final Set<Place> withSkippedRows = new HashSet<>();
 
     /** @param undecidedBefore the findings that the previous audit could not decide, without their detail */
     AuditRun(AuditedNode node, Scope scope, Findings findings, Pacer pacer, Set<AuditFinding> undecidedBefore) {
@@ -121,7 +127,8 @@ final class AuditRun {
 
     /** @param subjects empty for the whole shard */
     private void read(int shard, List<Subject> subjects) {
-        try (PinnedShard pinned = PinnedShard.of(node, shard)) {
+        try (PinnedShard pinned =
+                PinnedShard.of(node, node.store().get().shard(shard).skipping(row -> skipped(shard, row)))) {
             ShardAudit audit = new ShardAudit(shard, pinned);
             SubjectWalk walk = new SubjectWalk(pinned.moment(), pacer);
             if (subjects.isEmpty()) {
@@ -131,7 +138,7 @@ final class AuditRun {
             }
             findings.shardRead(audit.read());
         } catch (StoreException e) {
-            unreadable(shard, e);
+            unreadable(shard, Optional.empty(), e.getMessage());
         }
     }
 
@@ -160,7 +167,7 @@ final class AuditRun {
                             subject, page.get(page.size() - 1).member(), COMMENTS_A_PAGE);
                 }
             } catch (StoreException e) {
-                unreadable(shard, e);
+                unreadable(shard, Optional.empty(), e.getMessage());
             }
         }
     }
@@ -182,23 +189,20 @@ final class AuditRun {
                 }
             });
         } catch (StoreException e) {
-            unreadable(AuditFinding.NO_SHARD, e);
+            unreadable(AuditFinding.NO_SHARD, Optional.empty(), e.getMessage());
         }
     }
 
-    private void unreadable(int shard, StoreException e) {
+    private void skipped(int shard, UnreadableRow row) {
+        if (skippedRows.add(row)) {
+            row.subject().ifPresent(subject -> withSkippedRows.add(new Place(shard, subject)));
+            unreadable(shard, row.subject().map(Labels::subject), row.reason());
+        }
+    }
+
+    private void unreadable(int shard, Optional<Subject> subject, String reason) {
         findings.drift(new AuditFinding(
-                Kind.UNREADABLE,
-                shard,
-                Optional.empty(),
-                "",
-                "",
-                Optional.empty(),
-                0,
-                0,
-                false,
-                e.getMessage(),
-                VersionVector.EMPTY));
+                Kind.UNREADABLE, shard, subject, "", "", Optional.empty(), 0, 0, false, reason, VersionVector.EMPTY));
     }
 
     private void suspect(Suspect suspect) {
@@ -432,7 +436,7 @@ final class AuditRun {
             subjects++;
             registers += sum.registers();
             Measurement measured = pinned.measure(sum, columns);
-            if (!measured.isSound()) {
+            if (!measured.isSound() && !withSkippedRows.contains(new Place(shard, subject))) {
                 Suspect suspect = new Suspect(shard, subject, measured);
                 if (registerLost) {
                     suspect.registerLost();

@@ -10,7 +10,8 @@ import dev.likewise.node.audit.Pacer.Cancellation;
 import dev.likewise.node.audit.Pacer.CancelledException;
 import dev.likewise.node.config.Settings.AuditSettings;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
 import java.util.Iterator;
@@ -45,7 +46,7 @@ public final class Auditor implements Audits, AutoCloseable {
     private final KnownDrift drift;
     private final BackgroundRound round;
     private final String idFront;
-    private final Thread thread;
+    private final Worker worker;
 
     // Guarded by this.
     private final Map<String, Job> jobs = new LinkedHashMap<>();
@@ -69,7 +70,13 @@ public final class Auditor implements Audits, AutoCloseable {
      * @param nanos a monotonic clock, for the pace
      * @param random spreads the background audits of several nodes
      */
-    public Auditor(AuditSettings settings, AuditedNode node, Clock clock, LongSupplier nanos, RandomGenerator random) {
+    public Auditor(
+            AuditSettings settings,
+            AuditedNode node,
+            Clock clock,
+            LongSupplier nanos,
+            RandomGenerator random,
+            Supervisor supervisor) {
         this.settings = settings;
         this.node = node;
         this.clock = clock;
@@ -78,12 +85,12 @@ public final class Auditor implements Audits, AutoCloseable {
         this.round =
                 new BackgroundRound(settings.everyMillis(), node.placement().shards() + 1, random, nanos.getAsLong());
         this.idFront = Long.toString(clock.millis(), RADIX) + "-";
-        this.thread = new Thread(this::run, "likewise-audit");
+        this.worker = supervisor.worker("audit");
     }
 
     /** Starts the thread that runs requested and background audits. */
     public void start() {
-        thread.start();
+        worker.retry(this::run);
     }
 
     @Override
@@ -176,9 +183,9 @@ public final class Auditor implements Audits, AutoCloseable {
         } catch (IllegalStateException e) {
             // A closed store throws this: the node stops, or reopens the store after a disk failure.
             end(job, State.FAILED, "the store was closed meanwhile (" + e.getMessage() + "): audit again");
-        } catch (RuntimeException e) {
-            SafeLog.error(LOG, "A bug in an audit", e);
+        } catch (RuntimeException | Error e) {
             end(job, State.FAILED, "a bug; the node's log has more");
+            throw e;
         }
     }
 
@@ -251,17 +258,7 @@ public final class Auditor implements Audits, AutoCloseable {
             }
             notifyAll();
         }
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 
     /**

@@ -78,18 +78,13 @@ final class MemberRowAudit {
 
     private static Set<MemberRow> doubted(ShardReader shard, List<MemberRow> rows) {
         Set<MemberRow> doubted = new HashSet<>();
-        try {
-            List<StoredRegister> registers =
-                    shard.registers(rows.stream().map(MemberRow::key).toList());
-            for (int i = 0; i < rows.size(); i++) {
-                if (!rows.get(i).follows(registers.get(i))) {
-                    doubted.add(rows.get(i));
+        for (MemberRow row : rows) {
+            try {
+                if (!row.follows(shard.register(row.key()))) {
+                    doubted.add(row);
                 }
-            }
-        } catch (StoreException unreadable) {
-            // The audit of the shard reports an unreadable register. Here the other rows must still be checked.
-            if (rows.size() > 1) {
-                rows.forEach(row -> doubted.addAll(doubted(shard, List.of(row))));
+            } catch (StoreException unreadable) {
+                // The audit of the shard reports an unreadable register. Here the other rows must still be checked.
             }
         }
         return doubted;

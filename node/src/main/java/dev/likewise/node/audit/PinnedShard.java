@@ -18,8 +18,7 @@ import java.util.List;
 record PinnedShard(ReplicaId self, ShardMoment moment, ShardState state, boolean quiet) implements AutoCloseable {
 
     /** Pins a shard as it is now. */
-    static PinnedShard of(AuditedNode node, int shard) {
-        ShardReader reader = node.store().get().shard(shard);
+    static PinnedShard of(AuditedNode node, ShardReader reader) {
         boolean before = reader.staged().isEmpty();
         ShardMoment moment = reader.moment();
         try {
@@ -37,7 +36,7 @@ record PinnedShard(ReplicaId self, ShardMoment moment, ShardState state, boolean
 
     /** Measures one subject as it is now. */
     static Measurement measureNow(AuditedNode node, int shard, Subject subject, Pacer pacer) {
-        try (PinnedShard pinned = of(node, shard)) {
+        try (PinnedShard pinned = of(node, node.store().get().shard(shard))) {
             Total total = new Total();
             new SubjectWalk(pinned.moment, pacer).one(subject, total);
             return pinned.measure(total.sum, total.columns);

@@ -19,11 +19,14 @@ import dev.likewise.node.cell.Notes.Step;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
 import dev.likewise.node.peer.PeerLinks;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +35,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -64,7 +65,6 @@ public final class Division implements Divisions, AutoCloseable {
     /** How often a member that drops tells the others that it still comes further. */
     private static final long TELL_MILLIS = 5_000;
 
-    private static final long STOP_SECONDS = 10;
     /** The rows of one piece of the dropping. A tap can wait for one piece. */
     private static final int PAGE = 200;
 
@@ -110,8 +110,7 @@ public final class Division implements Divisions, AutoCloseable {
     /** How long the dropping works in one look. Users' taps share the writers and the links with it. */
     private final long dropMillis;
 
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "likewise-dividing"));
+    private final Worker worker;
     private volatile Progress progress = Progress.NONE;
 
     // Only for the thread.
@@ -130,7 +129,9 @@ public final class Division implements Divisions, AutoCloseable {
             PeerLinks links,
             SystemClock clock,
             int percent,
-            BooleanSupplier recoversTaps) {
+            BooleanSupplier recoversTaps,
+            Supervisor supervisor) {
+        this.worker = supervisor.worker("split");
         this.cell = cell;
         this.engine = engine;
         this.links = links;
@@ -155,7 +156,7 @@ public final class Division implements Divisions, AutoCloseable {
     }
 
     public void start() {
-        thread.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        worker.repeat(Duration.ZERO, Duration.ofMillis(LOOK_MILLIS), this::look);
     }
 
     private Halves halves() {
@@ -185,13 +186,7 @@ public final class Division implements Divisions, AutoCloseable {
     }
 
     private CompletionStage<Progress> onThread(long delayMillis, Order order) {
-        CompletableFuture<Progress> answer = new CompletableFuture<>();
-        try {
-            thread.schedule(() -> run(order, answer), delayMillis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new NotWrittenException("the node stops"));
-        }
-        return answer;
+        return worker.submit(Duration.ofMillis(delayMillis), answer -> run(order, answer));
     }
 
     private void run(Order order, CompletableFuture<Progress> answer) {
@@ -204,7 +199,7 @@ public final class Division implements Divisions, AutoCloseable {
             answer.complete(progress);
         } catch (InterruptedException | StoreException e) {
             answer.completeExceptionally(new NotWrittenException("the node stops, or its store fails"));
-        } catch (RuntimeException e) {
+        } catch (NotWrittenException | IllegalStateException | IllegalArgumentException e) {
             answer.completeExceptionally(e);
         }
     }
@@ -303,7 +298,7 @@ public final class Division implements Divisions, AutoCloseable {
 
     // Steps.
 
-    private void look() {
+    private void look() throws InterruptedException {
         try {
             // The views come first. The map must have all that they promise.
             List<ShardView> views = engine.views();
@@ -315,12 +310,8 @@ public final class Division implements Divisions, AutoCloseable {
                 sayJoined(halves);
             }
         } catch (NotWrittenException | StoreException | IllegalStateException e) {
+            engine.rethrowIfUnreported(e);
             LOG.debug("The division waits: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException bug) {
-            // An exception would end the schedule.
-            LOG.error("a step of the division failed", bug);
         }
     }
 
@@ -511,12 +502,7 @@ public final class Division implements Divisions, AutoCloseable {
     /** Stops the work. It goes on after the next start. */
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 
     /** One pass over all registers. It begins again after a restart, or when the members change. */

@@ -12,6 +12,8 @@ import dev.likewise.node.api.OwnCell;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.engine.Engine;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import java.util.Map;
@@ -33,10 +35,12 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
     private final String name;
     private final ShardPlacement placement;
     private final Engine engine;
+    private final Worker counting;
     private volatile State state = new State(StoredMap.NONE, UserRange.ALL, null);
 
     /** Give it to {@link Engine#watchCommits}, and call {@link #load} before the first tap. */
-    public LocalCell(String name, ShardPlacement placement, Engine engine) {
+    public LocalCell(String name, ShardPlacement placement, Engine engine, Supervisor supervisor) {
+        this.counting = supervisor.worker("split-counts");
         this.name = name;
         this.placement = placement;
         this.engine = engine;
@@ -101,7 +105,7 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
             before.half().close();
         }
         if (dividing) {
-            state.half().countAhead();
+            state.half().countAhead(counting);
         }
         LOG.info("cell {} has {}{}; the map is {}", name, range, dividing ? ", and divides" : "", stored.map());
         return true;
@@ -238,6 +242,7 @@ public final class LocalCell implements OwnCell, Engine.CommitWatch, AutoCloseab
 
     @Override
     public synchronized void close() {
+        counting.cancel();
         if (state.half() != null) {
             state.half().close();
         }

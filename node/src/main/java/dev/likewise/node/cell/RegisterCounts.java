@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.engine.Engine;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardMoment;
@@ -70,11 +71,9 @@ final class RegisterCounts implements AutoCloseable {
         this.engine = engine;
     }
 
-    /** Counts the large subjects on a thread of its own. Call this once commits reach {@link #apply}. */
-    void countAhead() {
-        Thread thread = new Thread(this::countLarge, "likewise-counting-ahead");
-        thread.setDaemon(true);
-        thread.start();
+    /** Counts the large subjects in the background. Call this once commits reach {@link #apply}. */
+    void countAhead(Worker worker) {
+        worker.execute(this::countLarge);
     }
 
     UserRange range() {

@@ -1,8 +1,11 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.replica.Replica.Beginning;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -185,8 +188,13 @@ public final class DataFiles {
     public void write(String name, List<String> lines) {
         Path unfinished = dir.resolve(name + ".new");
         get(() -> {
-            Files.createDirectories(dir);
-            Files.write(unfinished, lines, StandardCharsets.UTF_8);
+            PrivateFiles.createDirectories(dir);
+            try (Writer out =
+                    new OutputStreamWriter(PrivateFiles.newOutputStream(unfinished), StandardCharsets.UTF_8)) {
+                for (String line : lines) {
+                    out.append(line).append('\n');
+                }
+            }
             Trees.force(unfinished);
             return Files.move(unfinished, dir.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         });

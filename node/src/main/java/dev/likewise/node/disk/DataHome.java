@@ -3,6 +3,7 @@ package dev.likewise.node.disk;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.DiskFaults;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A running node's data directory. Opens the store, creates it if the directory is empty, and checks that it belongs to
@@ -60,6 +62,10 @@ public final class DataHome {
             try {
                 requireOwn(store.identity().replica());
                 settleIfAlone(store);
+                // Only now is the directory known to be this node's. Kubernetes opens it up again for fsGroup.
+                Stream.of(config.data(), config.data().resolve("db"), files.asides())
+                        .filter(Files::isDirectory)
+                        .forEach(PrivateFiles::restrict);
             } catch (DiskException e) {
                 store.close();
                 throw e;
@@ -112,7 +118,7 @@ public final class DataHome {
                     + " --peer HOST:PORT to join one, or the"
                     + " directory that this node had before)");
         }
-        Files.createDirectories(config.data());
+        PrivateFiles.createDirectories(config.data());
         // Noted before the store exists: after a crash in between, the node must not believe that it has all data.
         if (!config.found()) {
             files.noteJoining();

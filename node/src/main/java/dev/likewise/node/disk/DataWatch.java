@@ -1,44 +1,49 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once a second that the data directory was not deleted or replaced. A process can write to deleted files and
- * sync them, and loses that data when it ends. The store does not notice, so this thread does.
+ * Checks that the data directory and the files of the store were not deleted, replaced or truncated. A process can keep
+ * reading and writing deleted files, so the store does not notice until its next start, when the data is lost.
  */
 public final class DataWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataWatch.class);
-    private static final long PERIOD_MILLIS = 1_000;
+    private static final Duration DIRECTORY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FILES_INTERVAL = Duration.ofSeconds(5);
 
     private final Map<Path, Object> identities = new LinkedHashMap<>();
     private final Consumer<String> gone;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread watch = new Thread(task, "likewise-data-watch");
-        watch.setDaemon(true);
-        return watch;
-    });
+    private final Supplier<RocksNodeStore> store;
+    private final Worker worker;
+    private volatile List<String> damagedFiles = List.of();
 
     /**
      * Remembers the files; {@link #start} begins the checks.
      *
      * @param data the data directory, with an open store
+     * @param store the store in use now
      * @param gone receives a sentence, once, when the directory is gone or another one
      */
-    public DataWatch(Path data, Consumer<String> gone) {
+    public DataWatch(Path data, Supplier<RocksNodeStore> store, Consumer<String> gone, Supervisor supervisor) {
+        this.store = store;
+        this.worker = supervisor.worker("data-watch");
         this.gone = gone;
         // RocksDB creates LOCK once; its other files come and go.
         for (Path path :
@@ -52,13 +57,31 @@ public final class DataWatch implements AutoCloseable {
     }
 
     public void start() {
-        thread.scheduleWithFixedDelay(this::look, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        worker.repeat(DIRECTORY_INTERVAL, this::look);
+        worker.repeat(Duration.ZERO, FILES_INTERVAL, this::checkFiles);
+    }
+
+    /** The store files that were missing or truncated at the last check, a sentence each. Thread-safe. */
+    public List<String> damagedFiles() {
+        return damagedFiles;
+    }
+
+    private void checkFiles() throws IOException {
+        try {
+            List<String> found = store.get().damagedFiles();
+            found.stream()
+                    .filter(file -> !damagedFiles.contains(file))
+                    .forEach(file -> LOG.error("The store is damaged, do not restart this node: {}", file));
+            damagedFiles = found;
+        } catch (IllegalStateException closed) {
+            LOG.debug("The store is being reopened, which checks its files too", closed);
+        }
     }
 
     private void look() {
         for (Map.Entry<Path, Object> known : identities.entrySet()) {
             if (isAnother(known.getKey(), known.getValue())) {
-                thread.shutdown();
+                worker.cancel();
                 String what = known.getKey()
                         + " was deleted or replaced under this node: what it writes is lost when it stops";
                 LOG.error("No more taps: {}", what);
@@ -86,6 +109,6 @@ public final class DataWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        worker.cancel();
     }
 }

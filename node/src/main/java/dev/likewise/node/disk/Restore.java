@@ -4,6 +4,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.disk.StoreBackups.BackupNote;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
 import dev.likewise.node.store.StoreRefusedException;
@@ -16,7 +17,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -170,9 +170,9 @@ public final class Restore {
      */
     public Restored run() {
         try {
-            Files.createDirectories(data.dir());
-            try (FileChannel channel =
-                            FileChannel.open(data.restoring(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            PrivateFiles.createDirectories(data.dir());
+            PrivateFiles.restrict(data.dir());
+            try (FileChannel channel = PrivateFiles.open(data.restoring());
                     FileLock lock = lock(channel)) {
                 channel.force(true);
                 data.sync();

@@ -51,8 +51,10 @@ public record SetAside(
      * @param redated taps that stand, with a later time
      * @param superseded taps that a newer tap had replaced
      * @param unjudgedRecords records that could not be compared, so taps in them may be lost
+     * @param skipped rows that were not recovered, because they are unreadable or belong to another cell
      */
-    public record Report(Path file, String by, long taken, long redated, long superseded, long unjudgedRecords) {}
+    public record Report(
+            Path file, String by, long taken, long redated, long superseded, long unjudgedRecords, long skipped) {}
 
     /** All stores set aside in a data directory, the oldest first. */
     public static List<SetAside> all(Path data) {

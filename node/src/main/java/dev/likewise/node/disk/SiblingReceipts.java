@@ -5,6 +5,8 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.EngineStore;
 import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.proto.Ack;
 import dev.likewise.replication.proto.ReceiptEntry;
 import dev.likewise.replication.proto.ReceiptsPage;
@@ -14,12 +16,11 @@ import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.wire.Frames;
 import dev.likewise.replication.wire.ReceiptEntries;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -42,15 +43,14 @@ public final class SiblingReceipts implements ReceiptExchange.Disk, AutoCloseabl
     /** The most receipts in a page. That is about 100 KiB, so forwarded requests do not wait long behind one. */
     private static final int PAGE_RECEIPTS = 1_000;
 
-    private static final long STOP_SECONDS = 10;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final DataFiles files;
     private final Engine engine;
     private final SystemClock clock;
     private final long ttlMillis;
     private final Executor links;
-    private final ExecutorService thread =
-            Executors.newSingleThreadExecutor(task -> new Thread(task, "likewise-receipts"));
+    private final Worker worker;
     private final AtomicLong round = new AtomicLong();
     private volatile List<String> complete;
 
@@ -61,7 +61,9 @@ public final class SiblingReceipts implements ReceiptExchange.Disk, AutoCloseabl
      * @param ttlMillis the shortest time for which a receipt is kept
      * @param links runs the callbacks
      */
-    public SiblingReceipts(DataFiles files, Engine engine, SystemClock clock, long ttlMillis, Executor links) {
+    public SiblingReceipts(
+            DataFiles files, Engine engine, SystemClock clock, long ttlMillis, Executor links, Supervisor supervisor) {
+        this.worker = supervisor.worker("sibling-receipts");
         this.files = files;
         this.engine = engine;
         this.clock = clock;
@@ -165,28 +167,24 @@ public final class SiblingReceipts implements ReceiptExchange.Disk, AutoCloseabl
     }
 
     private <T> void run(Supplier<T> work, T failed, Consumer<T> done) {
-        thread.execute(() -> {
-            try {
-                T result = work.get();
-                links.execute(() -> done.accept(result));
-            } catch (StoreException | UncheckedIOException e) {
-                // The engine reports a failed disk, and the page is asked for again.
-                LOG.debug("A page of receipts failed", e);
-                links.execute(() -> done.accept(failed));
-            }
-        });
+        worker.<T>submit(Duration.ZERO, result -> {
+                    try {
+                        result.complete(work.get());
+                    } catch (StoreException | UncheckedIOException e) {
+                        // The engine reports a failed disk, and the page is asked for again.
+                        LOG.debug("A page of receipts failed", e);
+                        result.complete(failed);
+                    }
+                })
+                .exceptionally(thrown -> failed)
+                .thenAccept(result -> links.execute(() -> done.accept(result)));
     }
 
     /** Waits for the pages under way. Call this after the links have stopped. */
     @Override
     public void close() {
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A page of receipts is stuck in the store");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!worker.finish(STOP_TIMEOUT)) {
+            LOG.warn("A page of receipts is stuck in the store");
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
 import java.io.IOException;
@@ -124,7 +125,7 @@ final class StartOver {
         files.write(FILE, List.of(intent.get(0), intent.get(1), name));
         Path aside = files.aside(name);
         try {
-            Files.createDirectories(aside);
+            PrivateFiles.createDirectories(aside);
             new DataFiles(aside).write(WHY, intent.subList(0, 2));
             Files.move(files.dir().resolve("db"), aside.resolve("db"), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {

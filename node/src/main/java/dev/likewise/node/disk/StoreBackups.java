@@ -5,7 +5,10 @@ import dev.likewise.node.api.Backups;
 import dev.likewise.node.api.Backups.BackupException;
 import dev.likewise.node.api.Backups.BackupException.Reason;
 import dev.likewise.node.api.Backups.BackupName;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -24,14 +28,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes backups of a store in use, each on its own thread, one at a time. Safe for all threads.
+ * Makes backups of a store in use, one at a time. Safe for all threads.
  *
  * <p>The store first copies itself inside the data directory, mostly by links to its files. Then the copy moves to the
  * backup directory, or is copied if that is another file system; a slow disk there does not slow down the store. The
@@ -39,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreBackups implements Backups, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
-    private static final long STOP_MILLIS = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final String DB = "db";
     private static final String UNFINISHED = "db.new";
 
@@ -48,7 +52,8 @@ public final class StoreBackups implements Backups, AutoCloseable {
     private final Supplier<NodeStore> store;
     private final BooleanSupplier joining;
     private final Clock clock;
-    private final AtomicReference<Thread> running = new AtomicReference<>();
+    private final Worker worker;
+    private final AtomicBoolean running = new AtomicBoolean();
     private volatile boolean stopping;
     private volatile Optional<Instant> newest;
     private volatile Optional<String> failure = Optional.empty();
@@ -64,7 +69,9 @@ public final class StoreBackups implements Backups, AutoCloseable {
             Optional<Path> backupDir,
             Supplier<NodeStore> store,
             BooleanSupplier joining,
-            Clock clock) {
+            Clock clock,
+            Supervisor supervisor) {
+        this.worker = supervisor.worker("backup");
         this.files = files;
         this.backupDir = backupDir;
         this.store = store;
@@ -85,38 +92,39 @@ public final class StoreBackups implements Backups, AutoCloseable {
 
     @Override
     public CompletableFuture<Backup> backUp(BackupName name) {
-        CompletableFuture<Backup> answer = new CompletableFuture<>();
-        Thread thread = new Thread(() -> run(name, answer), "likewise-backup");
-        if (running.compareAndSet(null, thread)) {
-            thread.start();
-        } else {
-            answer.completeExceptionally(
+        if (!running.compareAndSet(false, true)) {
+            return CompletableFuture.failedFuture(
                     new BackupException(Reason.RUNNING, "another backup is being made: wait for its end"));
         }
+        CompletableFuture<Backup> answer = new CompletableFuture<>();
+        worker.<Backup>submit(Duration.ZERO, result -> run(name, result)).whenComplete((made, thrown) -> {
+            if (thrown != null) {
+                LOG.warn("no backup {}: {}", name, thrown.getMessage());
+                failure = Optional.of(thrown.getMessage());
+            }
+            // Before the answer, because its receiver may start the next backup.
+            running.set(false);
+            if (thrown == null) {
+                answer.complete(made);
+            } else {
+                answer.completeExceptionally(
+                        thrown instanceof BackupException
+                                ? thrown
+                                : new BackupException(Reason.FAILED, thrown.getMessage(), thrown));
+            }
+        });
         return answer;
     }
 
-    private void run(BackupName name, CompletableFuture<Backup> answer) {
-        Backup made;
+    private void run(BackupName name, CompletableFuture<Backup> result) {
         try {
-            made = make(name);
+            Backup made = make(name);
+            remember(made.at());
+            LOG.info("backup of {} as of {} in {}: {} bytes", made.replica(), made.at(), made.path(), made.bytes());
+            result.complete(made);
         } catch (BackupException e) {
-            LOG.warn("no backup {}: {}", name, e.getMessage());
-            failure = Optional.of(e.getMessage());
-            // Before the answer, because its receiver may start the next backup.
-            running.set(null);
-            answer.completeExceptionally(e);
-            return;
-        } catch (RuntimeException e) {
-            failure = Optional.of("a bug: " + e);
-            running.set(null);
-            answer.completeExceptionally(new BackupException(Reason.FAILED, "a bug: " + e, e));
-            throw e;
+            result.completeExceptionally(e);
         }
-        remember(made.at());
-        LOG.info("backup of {} as of {} in {}: {} bytes", made.replica(), made.at(), made.path(), made.bytes());
-        running.set(null);
-        answer.complete(made);
     }
 
     private void remember(Instant at) {
@@ -184,11 +192,12 @@ public final class StoreBackups implements Backups, AutoCloseable {
 
     /** Creates the directory, or checks that it is empty and writable. */
     private void prepare(Path dir) throws IOException, BackupException {
-        Files.createDirectories(dir);
+        PrivateFiles.createDirectories(dir);
         List<String> others = Trees.others(dir, Set.of("lost+found"));
         if (!others.isEmpty()) {
             throw refused("'" + dir + "' is not empty, it holds '" + others.get(0) + "': choose another name");
         }
+        PrivateFiles.restrict(dir);
         Files.delete(Files.createFile(dir.resolve(UNFINISHED)));
     }
 
@@ -200,8 +209,9 @@ public final class StoreBackups implements Backups, AutoCloseable {
         }
         files.removeUnfinishedBackup();
         Path near = files.unfinishedBackup();
-        Files.createDirectories(near);
+        PrivateFiles.createDirectories(near);
         source.checkpoint(near.resolve(DB));
+        PrivateFiles.restrict(near.resolve(DB));
         check();
         move(near.resolve(DB), dir.resolve(UNFINISHED));
         Trees.sync(dir.resolve(UNFINISHED), this::check);
@@ -263,15 +273,7 @@ public final class StoreBackups implements Backups, AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        Thread thread = running.get();
-        if (thread == null) {
-            return;
-        }
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.finish(STOP_TIMEOUT);
     }
 
     /**

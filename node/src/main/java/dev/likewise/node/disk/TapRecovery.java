@@ -19,26 +19,34 @@ import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.engine.Engine;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.LostTaps;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,29 +61,41 @@ import org.slf4j.LoggerFactory;
 public final class TapRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TapRecovery.class);
     private static final int IN_FLIGHT = 256;
-    private static final long RETRY_MILLIS = 1_000;
-    private static final long STOP_MILLIS = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final DataHome home;
     private final Engine engine;
     private final Predicate<RegisterKey> handsOver;
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private final AtomicReference<Thread> thread = new AtomicReference<>();
+    private final Worker worker;
+
+    /** The quarantined stores that are not fully recovered, with a sentence that says why. */
+    private final Map<String, String> incomplete = new ConcurrentSkipListMap<>();
 
     /** @param handsOver whether a register of another cell can still reach that cell from here */
-    public TapRecovery(DataHome home, Engine engine, Predicate<RegisterKey> handsOver) {
+    public TapRecovery(DataHome home, Engine engine, Predicate<RegisterKey> handsOver, Supervisor supervisor) {
+        this.worker = supervisor.worker("recovery");
+
         this.handsOver = handsOver;
         this.home = home;
         this.engine = engine;
     }
 
-    /** Starts the thread if there are taps to recover. Call it once. */
+    /** Starts the recovery, and reads the reports of earlier ones. Call it once. */
     public void start() {
-        if (isDue()) {
-            Thread started = new Thread(this::run, "likewise-retaking");
-            thread.set(started);
-            started.start();
-        }
+        worker.retry(this::run);
+    }
+
+    /**
+     * One sentence for each quarantined store whose recovery fails, or has left writes out. The latter is listed until
+     * an operator removes the store. Reads the disk.
+     */
+    public List<String> incomplete() {
+        incomplete
+                .keySet()
+                .removeIf(name -> !Files.exists(home.files().aside(name))
+                        && !home.files().unsent().contains(name));
+        return List.copyOf(incomplete.values());
     }
 
     /** Whether some taps are still to be taken again, now or after the join. Reads a file. */
@@ -83,43 +103,48 @@ public final class TapRecovery implements AutoCloseable {
         return !home.files().unsent().isEmpty();
     }
 
-    private void run() {
-        try {
-            for (String incarnation : home.files().unsent()) {
-                while (!takeAll(incarnation)) {
-                    if (stopping.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
-                        return;
-                    }
-                }
+    private void run() throws InterruptedException, IOException {
+        for (String name : home.files().unsent()) {
+            try {
+                recover(name);
+            } catch (IOException | RuntimeException | Error e) {
+                incomplete.put(name, "The recovery from " + home.files().aside(name) + " has failed, and is retried.");
+                throw e;
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            incomplete.remove(name);
+        }
+        if (Files.isDirectory(home.files().asides())) {
+            for (String name : Trees.others(home.files().asides(), Set.of())) {
+                TapRecoveryReport.totals(home.files().aside(name))
+                        .filter(report -> report.skipped() + report.unjudgedRecords() > 0)
+                        .ifPresent(report -> incomplete.put(
+                                name,
+                                "Skipped rows: " + report.skipped() + ", log records that could not be compared: "
+                                        + report.unjudgedRecords() + ". See " + report.file() + "."));
+            }
         }
     }
 
-    /** Whether all taps of a store are recovered. */
-    private boolean takeAll(String incarnation) throws InterruptedException {
-        try (RocksNodeStore old = home.openAside(incarnation);
+    private void recover(String name) throws InterruptedException, IOException {
+        try (RocksNodeStore old = home.openAside(name);
                 TapRecoveryReport report = TapRecoveryReport.open(
-                        home.files().aside(incarnation), old.identity().replica(), engine.self())) {
+                        home.files().aside(name), old.identity().replica(), engine.self())) {
             for (int shard = 0; shard < old.shards(); shard++) {
                 LostTaps unsent = new LostTaps(
-                        old.shard(shard),
+                        old.shard(shard).skipping(report::unreadable),
                         old.identity().replica(),
                         engine.store().shard(shard),
                         engine.store().shard(shard).state());
                 if (!takeAll(unsent, new Forgotten(engine.reads(), old), report)) {
-                    return false;
+                    throw new StoreException(
+                            "the recovered writes or their report could not be stored: "
+                                    + engine.refusal().orElse("check the disk"),
+                            null);
                 }
                 report.unjudged(shard, unsent.unjudged());
             }
-            LOG.warn("taken again from {}: {}", home.files().aside(incarnation), report.finish());
-            home.files().noteSent(incarnation);
-            return true;
-        } catch (StoreException | IllegalStateException | UncheckedIOException | IOException e) {
-            LOG.error(
-                    "recovering taps from the store of {} failed, next attempt in {} ms", incarnation, RETRY_MILLIS, e);
-            return false;
+            LOG.warn("taken again from {}: {}", home.files().aside(name), report.finish());
+            home.files().noteSent(name);
         }
     }
 
@@ -129,7 +154,14 @@ public final class TapRecovery implements AutoCloseable {
         for (Optional<List<LostTaps.Tap>> taps = unsent.next(); taps.isPresent(); taps = unsent.next()) {
             boolean any = Erasure.isAnyIn(engine.reads());
             for (LostTaps.Tap tap : taps.get()) {
-                Optional<LostTaps.Tap> left = any ? forgotten.leftOf(tap) : Optional.of(tap);
+                Optional<LostTaps.Tap> left;
+                try {
+                    left = any ? forgotten.leftOf(tap) : Optional.of(tap);
+                } catch (IllegalArgumentException | UnreadableRowException e) {
+                    // It may belong to an erased user or post, so it must not be restored unchecked.
+                    report.unreadable(UnreadableRow.of(tap.key(), "cannot be checked against the erasures"));
+                    continue;
+                }
                 // A map that no member has seen would begin a division that the others know nothing of.
                 if (left.isEmpty() || tap.key().subject().relation() == Relation.CELLS) {
                     report.forgotten();
@@ -145,15 +177,7 @@ public final class TapRecovery implements AutoCloseable {
     @Override
     public void close() {
         stopping.countDown();
-        Thread running = thread.get();
-        if (running == null) {
-            return;
-        }
-        try {
-            running.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.finish(STOP_TIMEOUT);
     }
 
     /** Keeps forgotten users and posts out of the taps of an old store. */
@@ -292,6 +316,7 @@ public final class TapRecovery implements AutoCloseable {
         private static final String REDATED = "redated";
         private static final String SUPERSEDED = "superseded";
         private static final String MISDIRECTED = "misdirected";
+        private static final String UNREADABLE = "unreadable";
         private static final String UNJUDGED = "unjudged_records";
 
         private enum Fate {
@@ -311,6 +336,7 @@ public final class TapRecovery implements AutoCloseable {
         private long superseded;
         private long unjudged;
         private long misdirected;
+        private final Set<UnreadableRow> unreadable = new HashSet<>();
 
         private TapRecoveryReport(Path dir, JsonGenerator out) {
             this.unfinished = dir.resolve(FILE + ".new");
@@ -320,8 +346,8 @@ public final class TapRecovery implements AutoCloseable {
 
         /** Begins a report on taps of {@code old} that {@code self} recovers. */
         static TapRecoveryReport open(Path dir, ReplicaId old, ReplicaId self) throws IOException {
-            JsonGenerator out =
-                    new JsonFactory().createGenerator(dir.resolve(FILE + ".new").toFile(), JsonEncoding.UTF8);
+            JsonGenerator out = new JsonFactory()
+                    .createGenerator(PrivateFiles.newOutputStream(dir.resolve(FILE + ".new")), JsonEncoding.UTF8);
             out.setRootValueSeparator(new SerializedString("\n"));
             TapRecoveryReport report = new TapRecoveryReport(dir, out);
             report.line(() -> {
@@ -354,7 +380,9 @@ public final class TapRecovery implements AutoCloseable {
                         Long.parseLong(totals.get(TAKEN)),
                         Long.parseLong(totals.get(REDATED)),
                         Long.parseLong(totals.get(SUPERSEDED)),
-                        Long.parseLong(totals.get(UNJUDGED))));
+                        Long.parseLong(totals.get(UNJUDGED)),
+                        Long.parseLong(totals.getOrDefault(MISDIRECTED, "0"))
+                                + Long.parseLong(totals.getOrDefault(UNREADABLE, "0"))));
             } catch (JsonProcessingException | NumberFormatException e) {
                 return Optional.empty();
             }
@@ -382,6 +410,16 @@ public final class TapRecovery implements AutoCloseable {
         synchronized void misdirected(LostTaps.Tap tap) {
             misdirected++;
             line(() -> describe(tap, MISDIRECTED));
+        }
+
+        /** Adds a row that was skipped. The line has no ids, because the row may belong to an erased user. */
+        synchronized void unreadable(UnreadableRow row) {
+            if (unreadable.add(row)) {
+                line(() -> {
+                    out.writeStringField("fate", UNREADABLE);
+                    out.writeStringField("reason", row.reason());
+                });
+            }
         }
 
         private void describe(LostTaps.Tap tap, String fate) throws IOException {
@@ -429,6 +467,9 @@ public final class TapRecovery implements AutoCloseable {
                 if (misdirected > 0) {
                     out.writeNumberField(MISDIRECTED, misdirected);
                 }
+                if (!unreadable.isEmpty()) {
+                    out.writeNumberField(UNREADABLE, unreadable.size());
+                }
             });
             out.writeRaw('\n');
             out.close();
@@ -436,6 +477,7 @@ public final class TapRecovery implements AutoCloseable {
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
             return taken + " taps taken, " + redated + " with a later time, " + superseded + " superseded, "
                     + (misdirected > 0 ? misdirected + " NOT TAKEN because another cell has their users, " : "")
+                    + (unreadable.isEmpty() ? "" : unreadable.size() + " unreadable rows SKIPPED, ")
                     + unjudged
                     + " records that could not be judged; see " + file;
         }

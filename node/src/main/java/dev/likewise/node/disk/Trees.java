@@ -1,5 +1,6 @@
 package dev.likewise.node.disk;
 
+import dev.likewise.node.security.PrivateFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,7 @@ public final class Trees {
         Files.walkFileTree(from, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path dir, BasicFileAttributes attributes) throws IOException {
-                Files.createDirectory(to.resolve(from.relativize(dir).toString()));
+                PrivateFiles.createDirectories(to.resolve(from.relativize(dir).toString()));
                 return FileVisitResult.CONTINUE;
             }
 
@@ -51,7 +52,7 @@ public final class Trees {
 
     private static void copyFile(Path from, Path to, Checkpoint checkpoint) throws IOException {
         try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel out = FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                FileChannel out = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW)) {
             long size = in.size();
             for (long done = 0; done < size; ) {
                 checkpoint.check();

@@ -19,6 +19,8 @@ import dev.likewise.node.api.Taps.PendingTap;
 import dev.likewise.node.config.Settings.EngineSettings;
 import dev.likewise.node.engine.EngineCounters.StepObserver;
 import dev.likewise.node.engine.StoreRecovery.Generation;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Input;
@@ -30,6 +32,7 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.NodeStore;
 import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -58,7 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements Taps {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long STOP_MILLIS = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicaId self;
     private final ShardPlacement placement;
@@ -73,9 +76,12 @@ public final class Engine implements Taps {
     private final Digests digests;
     private final StoreRecovery recovery;
     private final SyncStage sync;
-    private final Thread syncThread;
+    private final Supervisor supervisor;
+    private final Worker pauseWorker;
+    private final Worker syncWorker;
+    private final Worker writerWorker;
     private final List<Writer> writers = new ArrayList<>();
-    private final List<Thread> writerThreads = new ArrayList<>();
+
     private final NodeReads reads;
     private final AtomicReference<String> doubt = new AtomicReference<>();
     private final CellFence fence = new CellFence();
@@ -99,7 +105,9 @@ public final class Engine implements Taps {
             SystemClock clock,
             Stepper.Factory replicas,
             EngineStore store,
-            Supplier<EngineStore> reopen) {
+            Supplier<EngineStore> reopen,
+            Supervisor supervisor) {
+        this.supervisor = supervisor;
         this.self = self;
         this.placement = placement;
         this.clock = clock;
@@ -111,9 +119,16 @@ public final class Engine implements Taps {
         views = new ShardViews(placement.shards());
         counts = new PublishedCounts(placement.shards(), settings.countCacheBytes());
         digests = new Digests(placement.shards());
-        recovery = new StoreRecovery(store, reopen, refusals, settings.storeRetryMillis(), new RecoveryHooks());
+        recovery = new StoreRecovery(
+                store,
+                reopen,
+                refusals,
+                settings.storeRetryMillis(),
+                new RecoveryHooks(),
+                supervisor.worker("store-recovery"));
         sync = new SyncStage(counts, views, counters, fence, this::durable, sends -> links.accept(sends));
-        syncThread = new Thread(sync, "likewise-sync");
+        pauseWorker = supervisor.worker("pauses");
+        syncWorker = supervisor.worker("sync");
         Writer.Context context =
                 new Writer.Context(settings, self, clock, pauses, recovery, replicas, views, sync, counters, fence);
         int n = Math.min(settings.writers(), placement.shards());
@@ -126,8 +141,8 @@ public final class Engine implements Taps {
                             .boxed()
                             .toList());
             writers.add(writer);
-            writerThreads.add(new Thread(writer, "likewise-writer-" + i));
         }
+        writerWorker = supervisor.worker("writer", n);
         reads = new NodeReads(self, placement, recovery, views, counts, sync::watch, counters);
     }
 
@@ -323,13 +338,23 @@ public final class Engine implements Taps {
      * @throws StoreException if the store cannot be read
      */
     public void start() {
-        pauses.start();
-        syncThread.start();
-        writerThreads.forEach(Thread::start);
+        pauses.start(pauseWorker);
+        syncWorker.runCritical(() -> runStage(sync));
+        writers.forEach(writer -> writerWorker.runCritical(() -> runStage(writer)));
         Generation first = recovery.current();
         while (!views.complete()) {
             first.requireWorking();
             LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Writers and the sync stage handle their own errors. If one still dies, no write must wait for it. */
+    private void runStage(Runnable stage) {
+        try {
+            stage.run();
+        } catch (RuntimeException | Error e) {
+            recovery.current().fail(Generation.Cause.BROKEN, e);
+            throw e;
         }
     }
 
@@ -501,38 +526,16 @@ public final class Engine implements Taps {
     /** Ends the threads, the writers first, and closes the store. Also works without {@link #start}. */
     public void stop() {
         refusals.add(Refusals.Reason.STOPPING, "the node stops");
-        recovery.stop(STOP_MILLIS);
-        pauses.stop();
+        recovery.stop(STOP_TIMEOUT);
+        pauseWorker.cancel();
         writers.forEach(Writer::stop);
-        writerThreads.forEach(thread -> join(thread, STOP_MILLIS));
+        boolean writersEnded = writerWorker.finish(STOP_TIMEOUT);
         sync.stop();
-        join(syncThread, STOP_MILLIS);
-        if (syncThread.isAlive() || writerThreads.stream().anyMatch(Thread::isAlive)) {
+        if (!syncWorker.finish(STOP_TIMEOUT) || !writersEnded) {
             LOG.error("The store is left open: a thread is stuck in it");
         } else {
             writers.forEach(Writer::closeReplicas);
             recovery.current().store().close();
-        }
-    }
-
-    /**
-     * Waits for a thread to end, at most this long. An interrupt does not shorten the wait, because the store must not
-     * close under a running thread; the interrupt is restored afterwards.
-     */
-    static void join(Thread thread, long timeoutMillis) {
-        boolean interrupted = Thread.interrupted();
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        long left = timeoutMillis;
-        while (thread.isAlive() && left > 0) {
-            try {
-                thread.join(left);
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-            left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -582,6 +585,11 @@ public final class Engine implements Taps {
         }
 
         @Override
+        public void broken(Throwable thrown) {
+            supervisor.stopped("engine", thrown);
+        }
+
+        @Override
         public void membersSaved() {
             doubtIfRetired();
         }
@@ -594,6 +602,8 @@ public final class Engine implements Taps {
             } catch (StoreException e) {
                 // The watch may lack a new map, so no tap must be taken. The next recovery calls it again.
                 recovery.current().fail(Generation.Cause.WRITE, e);
+            } catch (RuntimeException | Error e) {
+                recovery.current().fail(Generation.Cause.BROKEN, e);
             }
             sync.watch().changedAll();
             writers.forEach(Writer::wake);
@@ -644,6 +654,16 @@ public final class Engine implements Taps {
     /** The current store, for reading. After a disk failure it may be closed, and another store replaces it. */
     public NodeStore store() {
         return recovery.current().store();
+    }
+
+    /**
+     * For background work that has caught an exception of the store and will try again. If the node refuses writes,
+     * health already says why. Otherwise nothing does, so this throws the exception on to the job's worker.
+     */
+    public void rethrowIfUnreported(RuntimeException caught) {
+        if (!(caught instanceof NotWrittenException) && refusal().isEmpty()) {
+            throw caught;
+        }
     }
 
     /** Why reads should go to another node; empty if they are served. A disk that only refuses writes is no reason. */

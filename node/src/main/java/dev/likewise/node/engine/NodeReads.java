@@ -115,7 +115,8 @@ final class NodeReads implements Reads, EventLog, Receipts {
 
     private static List<SubjectColumns> columnsAfter(Generation now, int shard, Optional<Subject> after) {
         return now.read(store -> {
-            try (ShardMoment moment = store.shard(shard).moment()) {
+            // An unreadable subject must fail its own reads only. The store has reported it.
+            try (ShardMoment moment = store.shard(shard).skipping(row -> {}).moment()) {
                 return moment.columns(after, READ_AHEAD_SUBJECTS);
             }
         });
@@ -128,7 +129,7 @@ final class NodeReads implements Reads, EventLog, Receipts {
 
     @Override
     public List<StoredRegister> registers(List<RegisterKey> keys) {
-        return registers(keys, (shard, key) -> shard.registers(List.of(key)).get(0));
+        return registers(keys, ShardReader::register);
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.likewise.node.engine;
 
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.node.engine.Engine.Refusals;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,10 +34,13 @@ final class StoreRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
     private static final long QUIET_POLL_MILLIS = 10;
 
-    /** The engine's part in a recovery. Called on the recovery thread. */
+    /** The engine's part in a recovery. Called on the recovery thread, except for {@link #broken}. */
     interface Hooks {
         /** Whether no writer and no step of a failed generation is left. */
         boolean isQuiet(Generation failed);
+
+        /** An internal error has ended all writes until the next start. Called on the thread that failed. */
+        void broken(Throwable thrown);
 
         /** Members that could not be saved before are durable now; taps are still refused. */
         void membersSaved();
@@ -48,9 +53,9 @@ final class StoreRecovery {
     private final Refusals refusals;
     private final long retryMillis;
     private final Hooks hooks;
+    private final Worker worker;
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private volatile Generation current;
-    private Thread thread;
 
     /** Guards {@link #knownMembers}. It is a separate lock, because its holder waits for the disk. */
     private final Object membersLock = new Object();
@@ -65,7 +70,14 @@ final class StoreRecovery {
      * @param reopen opens the closed store again; throws {@link StoreException}
      * @param retryMillis the pause before each attempt
      */
-    StoreRecovery(EngineStore store, Supplier<EngineStore> reopen, Refusals refusals, long retryMillis, Hooks hooks) {
+    StoreRecovery(
+            EngineStore store,
+            Supplier<EngineStore> reopen,
+            Refusals refusals,
+            long retryMillis,
+            Hooks hooks,
+            Worker worker) {
+        this.worker = worker;
 
         this.reopen = reopen;
         this.knownMembers = store.members();
@@ -125,9 +137,10 @@ final class StoreRecovery {
         // After the refusal: whoever sees a tap fail must also see that the node takes none.
         ended.failure.set(failure);
         LOG.error("No more taps: {}", failure.reason(), thrown);
-        if (!broken && cancelled.getCount() > 0) {
-            thread = new Thread(new Attempts(ended), "likewise-recovery");
-            thread.start();
+        if (broken) {
+            hooks.broken(thrown);
+        } else {
+            worker.retry(new Attempts(ended));
         }
     }
 
@@ -144,19 +157,13 @@ final class StoreRecovery {
     }
 
     /** Ends all attempts, and waits for the one under way at most this long. */
-    void stop(long timeoutMillis) {
-        Thread running;
-        synchronized (this) {
-            cancelled.countDown();
-            running = thread;
-        }
-        if (running != null) {
-            Engine.join(running, timeoutMillis);
-        }
+    void stop(Duration timeout) {
+        cancelled.countDown();
+        worker.finish(timeout);
     }
 
     /** The recovery from one failure. */
-    private final class Attempts implements Runnable {
+    private final class Attempts implements Worker.Job {
         private final Generation failed;
 
         /** The failed generation reads from a store that was opened here. */
@@ -170,18 +177,17 @@ final class StoreRecovery {
 
         @Override
         public void run() {
-            boolean resumed = false;
-            while (!resumed && pause(retryMillis) && awaitQuiet()) {
+            while (current == failed && pause(retryMillis) && awaitQuiet()) {
                 try {
                     EngineStore store = revived();
                     store.sync();
                     resume(store);
-                    resumed = true;
+
                 } catch (StoreException e) {
                     warn(e.getMessage());
                 }
             }
-            if (!resumed && reopened) {
+            if (current == failed && reopened) {
                 // The engine's stop may have closed only the earlier store.
                 failed.store().close();
             }

@@ -17,11 +17,14 @@ import dev.likewise.node.config.Settings;
 import dev.likewise.node.disk.DataFiles;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
 import dev.likewise.replication.store.StoredRegister;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +33,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -56,8 +56,8 @@ import org.slf4j.LoggerFactory;
 public final class Eraser implements Erasures, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
     private static final int PAGE = 1_000;
-    private static final long LOOK_MILLIS = 250;
-    private static final long STOP_SECONDS = 10;
+    private static final Duration PASS_INTERVAL = Duration.ofMillis(250);
+    private static final Duration SCRUB_INTERVAL = Duration.ofSeconds(1);
 
     /** While a region is behind, a pass is followed by a pause this many times as long. A cut may last for days. */
     private static final int PAUSE_FACTOR = 10;
@@ -72,15 +72,16 @@ public final class Eraser implements Erasures, AutoCloseable {
     private final long driftMicros;
     private final long goneWithinMillis;
     private final Scrubber scrubber;
-    private final ScheduledThreadPoolExecutor passes = thread("likewise-erasing");
-    private final ScheduledThreadPoolExecutor requests = thread("likewise-erasure-orders");
-    private final ScheduledThreadPoolExecutor scrubs = thread("likewise-scrubbing");
+    private final Worker passes;
+    private final Worker requests;
+    private final Worker scrubs;
     private final AtomicBoolean auditing = new AtomicBoolean();
 
     /** When the next pass is due, in ticks. */
     private volatile long passAt;
 
-    public Eraser(NodeConfig config, Engine engine, OwnCell cell, DataFiles files, SystemClock clock) {
+    public Eraser(
+            NodeConfig config, Engine engine, OwnCell cell, DataFiles files, SystemClock clock, Supervisor supervisor) {
         Settings settings = config.settings();
         this.engine = engine;
         this.cell = cell;
@@ -88,8 +89,11 @@ public final class Eraser implements Erasures, AutoCloseable {
         this.clock = clock;
         this.driftMicros = config.replica().maxClockDriftMicros();
         this.goneWithinMillis = goneWithinMillis(settings);
-        this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis());
+        this.scrubber = new Scrubber(engine, files, clock, settings.audit().scrubMillis(), supervisor.unreadableRows());
         this.passAt = clock.ticks();
+        this.passes = supervisor.worker("erasure");
+        this.requests = supervisor.worker("erasure-requests");
+        this.scrubs = supervisor.worker("scrub");
     }
 
     /**
@@ -106,15 +110,10 @@ public final class Eraser implements Erasures, AutoCloseable {
                 + settings.audit().scrubMillis();
     }
 
-    /** The thread starts with its first task. */
-    private static ScheduledThreadPoolExecutor thread(String name) {
-        return new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name));
-    }
-
     /** Begins to look for orders, and for scrubs that are due. */
     public void start() {
-        passes.scheduleWithFixedDelay(this::passIfDue, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        scrubs.scheduleWithFixedDelay(scrubber::scrubIfDue, 1, 1, TimeUnit.SECONDS);
+        passes.repeat(PASS_INTERVAL, this::passIfDue);
+        scrubs.repeat(SCRUB_INTERVAL, scrubber::scrubIfDue);
     }
 
     /** Why the last scrub that was due has failed; empty if it has not. */
@@ -155,28 +154,17 @@ public final class Eraser implements Erasures, AutoCloseable {
         return answer;
     }
 
-    private <T> CompletableFuture<T> on(ExecutorService thread, Callable<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        try {
-            thread.execute(() -> {
-                try {
-                    engine.refusalOfReads().ifPresent(why -> {
-                        throw new IllegalStateException(why);
-                    });
-                    answer.complete(work.call());
-                } catch (NotWrittenException | StoreException | IllegalStateException | UncheckedIOException e) {
-                    answer.completeExceptionally(new IllegalStateException(e.getMessage(), e));
-                } catch (InterruptedException e) {
-                    answer.completeExceptionally(new IllegalStateException("the node stops", e));
-                } catch (Exception bug) {
-                    LOG.error("an erasure failed", bug);
-                    answer.completeExceptionally(new IllegalStateException("a bug: " + bug, bug));
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new IllegalStateException("the node stops", e));
-        }
-        return answer;
+    private <T> CompletableFuture<T> on(Worker worker, Callable<T> work) {
+        return worker.submit(Duration.ZERO, result -> {
+            try {
+                engine.refusalOfReads().ifPresent(why -> {
+                    throw new IllegalStateException(why);
+                });
+                result.complete(work.call());
+            } catch (NotWrittenException | StoreException | IllegalStateException | UncheckedIOException e) {
+                result.completeExceptionally(new IllegalStateException(e.getMessage(), e));
+            }
+        });
     }
 
     private Orders progress(List<Erasure> erasures) throws InterruptedException {
@@ -194,7 +182,7 @@ public final class Eraser implements Erasures, AutoCloseable {
         return new Orders(all, List.copyOf(engine.freshness().behind()), goneWithinMillis);
     }
 
-    private void passIfDue() {
+    private void passIfDue() throws InterruptedException {
         long began = clock.ticks();
         boolean pauses = began < passAt && (!engine.freshness().behind().isEmpty() || cell.isDividing());
         if (pauses || engine.refusal().isPresent()) {
@@ -210,12 +198,8 @@ public final class Eraser implements Erasures, AutoCloseable {
                 pass(kind, heard, map);
             }
         } catch (NotWrittenException | StoreException | IllegalStateException e) {
+            engine.rethrowIfUnreported(e);
             LOG.debug("The orders to forget stay open: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException bug) {
-            // An exception would end the schedule.
-            LOG.error("an erasure failed", bug);
         }
         // A new order has moved the time, and must not wait.
         if (passAt == due) {
@@ -311,11 +295,8 @@ public final class Eraser implements Erasures, AutoCloseable {
     /** Stops the work. It goes on after the next start. A scrub that rewrites files ends when the store closes. */
     @Override
     public void close() {
-        List.of(scrubs, requests, passes).forEach(ExecutorService::shutdownNow);
-        try {
-            passes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        scrubs.cancel();
+        requests.cancel();
+        passes.close();
     }
 }

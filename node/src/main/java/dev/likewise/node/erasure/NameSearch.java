@@ -8,9 +8,11 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Erasure;
 import dev.likewise.node.engine.EngineStore;
+import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoredRecord;
+import dev.likewise.replication.store.UnreadableRow;
 import dev.likewise.replication.wire.RecordReader;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
@@ -45,8 +47,11 @@ final class NameSearch {
     private final EngineStore store;
     private final Set<String> receipts;
     private final Map<String, Found> found = new HashMap<>();
+    private final UnreadableRows unreadable;
+    private long unsearchable;
 
-    NameSearch(EngineStore store, Set<String> receipts) {
+    NameSearch(EngineStore store, Set<String> receipts, UnreadableRows unreadable) {
+        this.unreadable = unreadable;
         this.store = store;
         this.receipts = receipts;
     }
@@ -56,7 +61,7 @@ final class NameSearch {
         List<Columns> idle = new ArrayList<>();
         for (int number = 0; number < store.shards(); number++) {
             int shard = number;
-            store.shard(shard).forEachColumns((subject, columns) -> {
+            store.shard(shard).skipping(row -> {}).forEachColumns((subject, columns) -> {
                 if (columns.counting().isEmpty()) {
                     match(Erasure.namedBy(subject), traces -> idle.add(new Columns(shard, subject)));
                 }
@@ -72,7 +77,7 @@ final class NameSearch {
      */
     Map<String, Found> everywhere() {
         for (int number = 0; number < store.shards(); number++) {
-            ShardReader shard = store.shard(number);
+            ShardReader shard = store.shard(number).skipping(this::skipped);
             if (shard.staged().isPresent()) {
                 throw new IllegalStateException("this node fetches a snapshot: try again when it has caught up");
             }
@@ -83,6 +88,21 @@ final class NameSearch {
         }
         storedAnswers();
         return found;
+    }
+
+    /** The unreadable rows that {@link #everywhere} has met, and that may hold any name. */
+    long unsearchable() {
+        return unsearchable;
+    }
+
+    private void skipped(UnreadableRow row) {
+        row.subject()
+                .ifPresent(subject -> row(row.key().map(Erasure::namedBy).orElseGet(() -> Erasure.namedBy(subject))));
+        if (row.subject()
+                .map(subject -> Relation.holdsComments(subject.relation()))
+                .orElse(true)) {
+            unsearchable++;
+        }
     }
 
     private void register(RegisterKey key, Register register) {
@@ -102,7 +122,12 @@ final class NameSearch {
             long first = shard.logExtent(origin).firstSeq();
             after = first == 0 ? end : Math.max(after, first - 1);
             for (StoredRecord record : shard.records(origin, after, LOG_PIECE_BYTES)) {
-                record(RecordReader.read(record));
+                try {
+                    record(RecordReader.read(record));
+                } catch (IllegalArgumentException e) {
+                    unreadable.addLogRecord(record);
+                    unsearchable++;
+                }
                 after = record.seq();
             }
         }

@@ -20,7 +20,8 @@ import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.PresentMember;
-import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -105,7 +107,7 @@ final class Removal {
                 if (key.subject().relation() == Relation.REPLY) {
                     threads.add(key.subject());
                 }
-                Optional<Comment> living = Comment.living(register(key));
+                Optional<Comment> living = register(key).flatMap(Comment::living);
                 // Anybody can send the id of another user's comment. So only the body says who the author is.
                 if (living.isEmpty() || living.get().author().equals(user)) {
                     removeMarksOf(key);
@@ -225,7 +227,7 @@ final class Removal {
         forMembersOf(
                 Subject.writtenBy(id),
                 row -> comments[0] += placesOf(row.member()).stream()
-                        .flatMap(key -> Comment.living(register(key)).stream())
+                        .flatMap(key -> register(key).flatMap(Comment::living).stream())
                         .filter(comment -> comment.author().equals(id))
                         .count());
         return comments[0];
@@ -244,12 +246,24 @@ final class Removal {
                 .orElseThrow(() -> new IllegalStateException("the cell's range changes just now"));
     }
 
-    private Register register(RegisterKey key) {
-        return engine.reads().registers(List.of(key)).get(0).register();
+    /** Empty if the register is unreadable. The store has reported it then. */
+    private Optional<Register> register(RegisterKey key) {
+        try {
+            return Optional.of(engine.reads().registers(List.of(key)).get(0).register());
+        } catch (UnreadableRowException e) {
+            return Optional.empty();
+        }
     }
 
     private void removeAll(Subject subject) throws InterruptedException {
-        forMembersOf(subject, present -> remove(new RegisterKey(subject, present.member())));
+        List<RegisterKey> unreadable = new ArrayList<>();
+        forMembersOf(
+                subject,
+                row -> row.key().filter(cell.range()::has).ifPresent(unreadable::add),
+                present -> remove(new RegisterKey(subject, present.member())));
+        for (RegisterKey key : unreadable) {
+            remove(key);
+        }
     }
 
     private void remove(RegisterKey key) throws InterruptedException {
@@ -278,12 +292,12 @@ final class Removal {
     /** Writes registers with the time of day, or just above their stamps if a clock was ahead. */
     void write(List<RegisterKey> keys, int weight) throws InterruptedException {
         HybridTimestamp time = now.get();
-        List<StoredRegister> held = engine.reads().registers(keys);
         List<Dated> taps = new ArrayList<>();
-        for (int i = 0; i < keys.size(); i++) {
-            RegisterKey key = keys.get(i);
-            Register register = held.get(i).register();
-            if (weight > 0 || register.present()) {
+        for (RegisterKey key : keys) {
+            Optional<Register> held = register(key);
+            Register register = held.orElse(Register.NEVER);
+            // An unreadable register still has its ids, and its copies at other nodes may be present.
+            if (weight > 0 || held.isEmpty() || register.present()) {
                 HybridTimestamp last = HybridTimestamp.max(CountingRule.lastTime(register), timeInId(key));
                 taps.add(new Dated(key, weight, HybridTimestamp.max(time, last.next())));
             }
@@ -310,8 +324,13 @@ final class Removal {
     }
 
     private void forMembersOf(Subject subject, Visitor<PresentMember> visitor) throws InterruptedException {
+        forMembersOf(subject, row -> {}, visitor);
+    }
+
+    private void forMembersOf(Subject subject, Consumer<UnreadableRow> skipped, Visitor<PresentMember> visitor)
+            throws InterruptedException {
         for (int number : placement.shardsOf(subject)) {
-            ShardReader shard = engine.store().shard(number);
+            ShardReader shard = engine.store().shard(number).skipping(skipped);
             String after = "";
             do {
                 List<PresentMember> members = shard.presentMembers(subject, after, PAGE);

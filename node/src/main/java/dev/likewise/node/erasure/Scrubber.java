@@ -11,8 +11,11 @@ import dev.likewise.node.disk.SetAside;
 import dev.likewise.node.engine.Engine;
 import dev.likewise.node.engine.SystemClock;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.StoreException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -44,6 +47,7 @@ final class Scrubber {
     private final Engine engine;
     private final DataFiles files;
     private final SystemClock clock;
+    private final UnreadableRows unreadable;
     private final long everyMicros;
 
     /** No scrub is due before this time. Keeps the receipts from being read every second. */
@@ -51,7 +55,8 @@ final class Scrubber {
 
     private volatile Optional<String> failure = Optional.empty();
 
-    Scrubber(Engine engine, DataFiles files, SystemClock clock, long everyMillis) {
+    Scrubber(Engine engine, DataFiles files, SystemClock clock, long everyMillis, UnreadableRows unreadable) {
+        this.unreadable = unreadable;
         this.engine = engine;
         this.files = files;
         this.clock = clock;
@@ -130,8 +135,8 @@ final class Scrubber {
         return failure;
     }
 
-    /** Scrubs if that is due. Never throws, because an exception would end the schedule. */
-    void scrubIfDue() {
+    /** Scrubs if that is due. After a failure, the next attempt is due within an hour. */
+    void scrubIfDue() throws InterruptedException {
         long now = clock.wallMicros();
         if (now < notBeforeMicros || engine.refusal().isPresent()) {
             return;
@@ -142,14 +147,16 @@ final class Scrubber {
             if (now >= notBeforeMicros) {
                 scrub(note);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
+        } catch (StoreException | IllegalStateException | UncheckedIOException e) {
             notBeforeMicros = now + Math.min(everyMicros, RETRY_MICROS);
             failure = Optional.of("The scrub failed: " + e.getMessage());
             if (!Thread.currentThread().isInterrupted()) {
                 LOG.warn("forgotten names stay in the files, until the next try within an hour: {}", e.toString());
             }
+        } catch (RuntimeException | Error e) {
+            notBeforeMicros = now + Math.min(everyMicros, RETRY_MICROS);
+            failure = Optional.of("The scrub failed after an internal error; see the log.");
+            throw e;
         }
     }
 
@@ -164,8 +171,9 @@ final class Scrubber {
         HybridTimestamp covers = HybridTimestamp.min(Collections.max(waiting.values()), heard);
         RocksNodeStore store = (RocksNodeStore) engine.store();
         store.expireReceipts(TimeUnit.MICROSECONDS.toMillis(began));
-        purgeColumns(new NameSearch(store, waiting.keySet()));
-        Set<String> left = new NameSearch(store, waiting.keySet()).everywhere().keySet();
+        purgeColumns(new NameSearch(store, waiting.keySet(), unreadable));
+        Set<String> left =
+                new NameSearch(store, waiting.keySet(), unreadable).everywhere().keySet();
         if (left.size() < waiting.size()) {
             store.rewriteFiles();
         }
@@ -202,12 +210,14 @@ final class Scrubber {
             scrub(note());
         }
         Note note = note();
-        Map<String, NameSearch.Found> found =
-                new NameSearch((RocksNodeStore) engine.store(), Set.copyOf(receipts)).everywhere();
+        NameSearch search = new NameSearch((RocksNodeStore) engine.store(), Set.copyOf(receipts), unreadable);
+        Map<String, NameSearch.Found> found = search.everywhere();
         Map<String, HybridTimestamp> waiting = notGone(note);
         List<Traces> all = new ArrayList<>();
         for (String receipt : receipts) {
             NameSearch.Found traces = found.getOrDefault(receipt, new NameSearch.Found());
+            // No name is proven gone while a row that could hold it cannot be read.
+            traces.rows += search.unsearchable();
             all.add(new Traces(receipt, state(receipt, traces, waiting.keySet()), traces.likes, traces.rows));
         }
         Instant due = Instant.EPOCH.plus(dueMicros(note, waiting), ChronoUnit.MICROS);

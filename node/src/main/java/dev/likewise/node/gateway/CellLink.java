@@ -7,6 +7,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.net.LinkFailure;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Calls;
@@ -18,7 +19,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -26,7 +26,10 @@ import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
+import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler.ClientHandshakeStateEvent;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +42,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLHandshakeException;
 
 /**
  * One connection to one node: a WebSocket to its admin port, with the messages of {@code cell.proto}. A link that has
@@ -95,8 +97,9 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
         this.listener = listener;
     }
 
-    /** Makes this the link of a new channel. */
+    /** Makes this the link of a channel that has just connected. */
     void attach(Channel connecting, HttpHeaders handshake) {
+        heardNanos = System.nanoTime();
         channel = connecting;
         if (whyEnded != null) {
             connecting.close();
@@ -269,12 +272,20 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
         attached.eventLoop().execute(() -> {
             long now = System.nanoTime();
             if (now - heardNanos > timeoutNanos) {
-                end("nothing heard for " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
+                end(silence(attached) + " " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
             } else if (!unanswered.isEmpty()
                     && now - unanswered.values().iterator().next().atNanos() > CALL_NANOS_MAX) {
                 end("a call had no answer for " + TimeUnit.NANOSECONDS.toSeconds(CALL_NANOS_MAX) + " s");
             }
         });
+    }
+
+    private String silence(Channel attached) {
+        SslHandler tls = attached.pipeline().get(SslHandler.class);
+        if (tls != null && !tls.handshakeFuture().isDone()) {
+            return "the TLS handshake timed out after";
+        }
+        return heard == null ? "the node accepted the connection, but did not respond within" : "nothing heard for";
     }
 
     /** Ends the link, and fails its calls. The first reason counts. */
@@ -298,6 +309,16 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
         end("the node has closed the connection");
     }
 
+    /** Netty's own handshake timeouts close the channel without an exception. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            exceptionCaught(context, handshake.cause());
+        } else if (event == ClientHandshakeStateEvent.HANDSHAKE_TIMEOUT) {
+            end("the WebSocket handshake timed out");
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof WebSocketClientHandshakeException refused && refused.response() != null) {
@@ -309,12 +330,15 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
                                     + (status == 401
                                             ? "the token of this admin port in cell-token-file)"
                                             : "the admin port of a node that knows gateways, and https if it has TLS)"));
-        } else if ((cause instanceof DecoderException ? cause.getCause() : cause)
-                instanceof SSLHandshakeException tls) {
-            end("TLS: " + tls.getMessage()
-                    + " (expected: a certificate for this host, from an authority in cell-ca-file)");
         } else {
-            end(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+            LinkFailure failure = LinkFailure.of(cause);
+            end(failure.reason()
+                    + switch (failure.kind()) {
+                        case UNTRUSTED_CERTIFICATE ->
+                            " (expected: a certificate for this host, from an authority in cell-ca-file)";
+                        case NOT_TLS -> " (expected: http in the URL, or TLS on that admin port)";
+                        case NETWORK, REJECTED_CERTIFICATE, TLS -> "";
+                    });
         }
     }
 }

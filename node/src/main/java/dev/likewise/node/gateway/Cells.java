@@ -7,6 +7,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Forward;
@@ -68,9 +69,9 @@ final class Cells implements CellLink.Listener, AutoCloseable {
     private volatile BiConsumer<CellLink, Push> pushes = (link, push) -> {};
 
     /** @throws IOException if a file of the settings cannot be used */
-    Cells(GatewayConfig config, int threads) throws IOException {
+    Cells(GatewayConfig config, int threads, Supervisor supervisor) throws IOException {
         region = config.shared().region();
-        links = new Links(config, threads, this);
+        links = new Links(config, threads, this, supervisor);
         keeper = new MapKeeper(config.urlsByCell(), links);
     }
 

@@ -280,8 +280,13 @@ final class Feeds {
                         Stream.of(page.header(FeedQuery.REPLICAS).orElseThrow().split(",")))
                 .distinct()
                 .collect(Collectors.joining(","));
-        return FeedQuery.page(lines, more ? next.text(feed) : unmarked.text(FeedQuery.CHANGES), more)
+        Response response = FeedQuery.page(lines, more ? next.text(feed) : unmarked.text(FeedQuery.CHANGES), more)
                 .with(FeedQuery.REPLICAS, replicas);
+        long skipped = pages.stream()
+                .flatMap(page -> page.header(FeedQuery.UNREADABLE).stream())
+                .mapToLong(Long::parseLong)
+                .sum();
+        return skipped == 0 ? response : response.with(FeedQuery.UNREADABLE, Long.toString(skipped));
     }
 
     /** The consumer's place in a cell. A new cell has the logs of the cell that it has left, so that cell's cursor serves. */

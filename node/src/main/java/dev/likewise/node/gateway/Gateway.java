@@ -14,15 +14,14 @@ import dev.likewise.node.http.Observed;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.metrics.GatewayMetrics;
 import dev.likewise.node.redis.RedisServer;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ public final class Gateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
     /** How often the gateway looks after its links, its map and its subscriptions. */
-    private static final long KEEP_MILLIS = 50;
+    private static final Duration KEEP_INTERVAL = Duration.ofMillis(50);
 
     /** The shortest time between two pushes of one part. */
     private static final long PUSH_MILLIS_LEAST = 100;
@@ -49,8 +48,9 @@ public final class Gateway implements AutoCloseable {
     private final HttpBackend.Core backend;
     private final GatewayMetrics metrics;
     private final PauseWatch pauses = new PauseWatch(System::nanoTime);
-    private final ScheduledExecutorService keeper =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-gateway"));
+    private final Supervisor supervisor = new Supervisor();
+    private final Worker pauseWorker = supervisor.worker("pauses");
+    private final Worker keeper = supervisor.worker("gateway");
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile NodeHttp http;
     private GatewayRole role;
@@ -59,7 +59,7 @@ public final class Gateway implements AutoCloseable {
     private Gateway(GatewayConfig config, HttpSettings settings) throws IOException {
         this.config = config;
         long cacheMillis = config.own().countCacheMillis();
-        cells = new Cells(config, settings.eventLoops());
+        cells = new Cells(config, settings.eventLoops(), supervisor);
         parts = new Parts(cells, cacheMillis);
         following = new Following(
                 cells,
@@ -67,12 +67,12 @@ public final class Gateway implements AutoCloseable {
                 Math.max(
                         PUSH_MILLIS_LEAST, Math.min(cacheMillis, settings.live().tickMillis())));
         cells.pushTo(following::pushed);
-        view = new GatewayView(config, cells);
+        view = new GatewayView(config, cells, supervisor);
         RemoteReads reads = new RemoteReads(cells, parts, following, cacheMillis);
         RemoteTaps taps = new RemoteTaps(cells, parts, reads, view, pauses);
         HttpCounters counters = new HttpCounters();
-        metrics = new GatewayMetrics(counters, Clock.systemUTC(), this::figures);
-        Observed observed = new Observed(counters, metrics.requests(), metrics, HotPosts.NONE);
+        metrics = new GatewayMetrics(counters, Clock.systemUTC(), supervisor, this::figures);
+        Observed observed = new Observed(counters, metrics.requests(), metrics, HotPosts.NONE, supervisor);
         backend = new HttpBackend.Core(taps, reads, reads, taps, view, Optional.empty(), observed, Clock.systemUTC());
     }
 
@@ -117,7 +117,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void begin(HttpSettings settings, Optional<Neighbours> neighbours, LongSupplier nanos) throws IOException {
-        pauses.start();
+        pauses.start(pauseWorker);
         http = new NodeHttp(
                 settings,
                 backend,
@@ -130,7 +130,7 @@ public final class Gateway implements AutoCloseable {
         if (redisPort.isPresent()) {
             redis = Optional.of(new RedisServer(redisPort.get(), backend.taps(), backend.reads(), http));
         }
-        keeper.scheduleWithFixedDelay(this::keep, 0, KEEP_MILLIS, TimeUnit.MILLISECONDS);
+        keeper.repeat(Duration.ZERO, KEEP_INTERVAL, this::keep);
         LOG.info("the gateway serves {}, admin {}", httpAddress(), adminAddress());
         if (config.shared().settings().access().insecure()) {
             LOG.warn("insecure: every client that reaches this gateway's addresses can do everything");
@@ -152,14 +152,10 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void keep() {
-        try {
-            cells.keeper().keep();
-            following.keep();
-            view.keep();
-            role.keep();
-        } catch (RuntimeException e) {
-            SafeLog.error(LOG, "The gateway could not look after its links; it tries again", e);
-        }
+        cells.keeper().keep();
+        following.keep();
+        view.keep();
+        role.keep();
     }
 
     /** The public port. */
@@ -252,13 +248,13 @@ public final class Gateway implements AutoCloseable {
     /** Stops at once. The links end first, because a read thread may wait for one. */
     public void end() {
         closing.set(true);
-        keeper.shutdownNow();
+        keeper.cancel();
         cells.close();
         redis.ifPresent(RedisServer::close);
         if (http != null) {
             http.close();
         }
-        pauses.stop();
+        pauseWorker.cancel();
         metrics.close();
     }
 }

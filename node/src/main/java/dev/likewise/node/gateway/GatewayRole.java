@@ -48,7 +48,7 @@ final class GatewayRole implements Role {
         comments = new Comments(cells, services, rates);
         audience = new Audience(cells, services, rates);
         feeds = new Feeds(cells, services, nanos);
-        followers = new ChangeStreams(settings.followersMax());
+        followers = new ChangeStreams(settings.followersMax(), services.supervisor());
         warming = new Warming(cells, backend.reads(), nanos);
     }
 

@@ -12,6 +12,7 @@ import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CellStatus;
 import dev.likewise.replication.replica.ShardView;
@@ -42,6 +43,7 @@ final class GatewayView implements NodeView {
 
     private final GatewayConfig config;
     private final Cells cells;
+    private final Supervisor supervisor;
     private final ReplicaId self;
 
     /** The cells' {@code as_of} in the last {@code count-cache}, the oldest first. It belongs to {@link #keep}. */
@@ -51,7 +53,8 @@ final class GatewayView implements NodeView {
     private volatile long tapAgeLimitMillis;
     private volatile boolean stopping;
 
-    GatewayView(GatewayConfig config, Cells cells) {
+    GatewayView(GatewayConfig config, Cells cells, Supervisor supervisor) {
+        this.supervisor = supervisor;
         this.config = config;
         this.cells = cells;
         this.self = ReplicaId.of(config.shared().region(), config.shared().name(), "gateway");
@@ -129,7 +132,11 @@ final class GatewayView implements NodeView {
                             .toList()));
         });
         List<String> reasons = notReady().stream().toList();
-        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, map.version(), all);
+        List<String> failures = supervisor.statuses().stream()
+                .filter(worker -> worker.state() != Supervisor.State.HEALTHY)
+                .map(Supervisor.Status::describe)
+                .toList();
+        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, failures, map.version(), all);
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {
@@ -162,8 +169,9 @@ final class GatewayView implements NodeView {
         if (stopping) {
             return Optional.of("the gateway stops");
         }
-        return cells.keeper()
-                .whyNoMap()
+        return supervisor
+                .whyStopped()
+                .or(cells.keeper()::whyNoMap)
                 .or(() -> warnings().size() == cells.map().cells().size()
                         ? Optional.of(String.join("; ", warnings()))
                         : Optional.empty());
@@ -172,7 +180,10 @@ final class GatewayView implements NodeView {
     /** Clients read this, so it names no URLs. */
     @Override
     public Optional<String> notReadable() {
-        return notReady().map(why -> stopping ? why : "the gateway reaches no cell; its log says why");
+        return notReady()
+                .map(why -> stopping || supervisor.whyStopped().isPresent()
+                        ? why
+                        : "the gateway reaches no cell; its log says why");
     }
 
     /** One sentence for each cell that is away. */

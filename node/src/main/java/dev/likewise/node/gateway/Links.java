@@ -1,13 +1,13 @@
 package dev.likewise.node.gateway;
 
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.net.Dialer;
 import dev.likewise.node.security.TlsFiles.PemFile;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -15,13 +15,9 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -58,9 +52,10 @@ final class Links implements AutoCloseable {
     private final CellLink.Listener listener;
     private final EventLoopGroup loops;
 
-    /** Names and files are looked up here. One slow name must not delay the other nodes. */
-    private final ExecutorService diallers =
-            Executors.newCachedThreadPool(new DefaultThreadFactory("likewise-dial", true));
+    /** Reads the token and the authorities for each dial, so that changed files apply. */
+    private final Worker preparing;
+
+    private final Dialer dialer;
 
     private final Map<String, CellLink> links = new ConcurrentSkipListMap<>();
 
@@ -70,7 +65,7 @@ final class Links implements AutoCloseable {
     private final Map<String, Long> redialNanos = new ConcurrentHashMap<>();
 
     /** @throws IOException if a file of the settings cannot be used */
-    Links(GatewayConfig config, int threads, CellLink.Listener listener) throws IOException {
+    Links(GatewayConfig config, int threads, CellLink.Listener listener, Supervisor supervisor) throws IOException {
         this.settings = config.own();
         this.timeoutMillis = config.shared().settings().replication().linkTimeoutMillis();
         this.onlyTls =
@@ -80,8 +75,9 @@ final class Links implements AutoCloseable {
         if (settings.cellCaFile().isPresent()) {
             tls();
         }
-        loops = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("likewise-cells"), NioIoHandler.newFactory());
+        loops = supervisor.eventLoops("cells", threads, NioIoHandler.newFactory());
+        preparing = supervisor.worker("dial");
+        dialer = new Dialer(supervisor);
     }
 
     /** The newest link to each URL, in any state. */
@@ -156,11 +152,10 @@ final class Links implements AutoCloseable {
     private void dial(String url) {
         CellLink link = new CellLink(url, timeoutMillis, listener);
         links.put(url, link);
-        diallers.execute(() -> {
+        preparing.execute(() -> {
             try {
                 connect(link);
-            } catch (UnknownHostException e) {
-                link.end("the host is not known");
+
             } catch (IOException | RuntimeException e) {
                 link.end(String.valueOf(e.getMessage()));
             }
@@ -173,27 +168,27 @@ final class Links implements AutoCloseable {
             throw new IOException("the URL has no TLS, but each cell-url has (expected: https)");
         }
         int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(url.getHost()), port);
+
         Optional<SslContext> tls = url.getProtocol().equals("https") ? Optional.of(tls()) : Optional.empty();
         HttpHeaders handshake = handshake();
-        new Bootstrap()
-                .group(loops)
+        dialer.dial(
+                url.getHost(),
+                port,
+                loops.next(),
+                address -> options(),
+                channel -> {
+                    tls.ifPresent(context ->
+                            channel.pipeline().addLast(context.newHandler(channel.alloc(), url.getHost(), port)));
+                    link.attach(channel, handshake);
+                },
+                link::end);
+    }
+
+    private Bootstrap options() {
+        return new Bootstrap()
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        tls.ifPresent(context ->
-                                channel.pipeline().addLast(context.newHandler(channel.alloc(), url.getHost(), port)));
-                        link.attach(channel, handshake);
-                    }
-                })
-                .connect(address)
-                .addListener(done -> {
-                    if (!done.isSuccess()) {
-                        link.end(String.valueOf(done.cause().getMessage()));
-                    }
-                });
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(timeoutMillis, Integer.MAX_VALUE));
     }
 
     private SslContext tls() throws IOException {
@@ -232,7 +227,8 @@ final class Links implements AutoCloseable {
     /** Ends all links, and waits for their threads. */
     @Override
     public void close() {
-        diallers.shutdownNow();
+        preparing.cancel();
+        dialer.close();
         loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
     }
 }

@@ -179,7 +179,37 @@ public enum Alert {
             "the newest backup of {} is {} old",
             AT_RISK,
             "Likes since that backup are only on the disks of the nodes.",
-            "Make a backup now. Then find out why your job does not make them.");
+            "Make a backup now. Then find out why your job does not make them."),
+    WORKER_FAILING(
+            WARNING,
+            "worker {} of {} has failed",
+            SAFE,
+            "Stored likes are not affected, but the work of this worker is delayed.",
+            "Find the cause in the log. The worker keeps running, and retries what is safe to retry."),
+    WORKER_STOPPED(
+            CRITICAL,
+            "worker {} of {} has stopped",
+            SAFE,
+            "Every acknowledged like is on disk.",
+            "Save the log for a bug report, then restart the process."),
+    ROWS_UNREADABLE(
+            CRITICAL,
+            "{} has skipped unreadable rows (rows: {})",
+            DAMAGED,
+            "Exports, lists and counts of this node may lack these rows.",
+            "Run an audit to find the rows, and check the disk."),
+    STORE_FILES_DAMAGED(
+            CRITICAL,
+            "{} has missing or truncated store files (files: {})",
+            DAMAGED,
+            "The node may still serve requests, but its next start will fail or lose data.",
+            "Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."),
+    RECOVERY_INCOMPLETE(
+            WARNING,
+            "{} has not recovered all writes from a quarantined store",
+            AT_RISK,
+            "Some acknowledged likes may exist only in the quarantined store.",
+            "Keep that store. Remove the cause of the failure, or read the recovery report.");
 
     private static final Pattern GAP = Pattern.compile("\\{}");
 

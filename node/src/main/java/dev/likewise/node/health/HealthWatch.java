@@ -14,33 +14,31 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.health.Note.Machine;
 import dev.likewise.node.health.Readings.Reading;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
  * Judges this node once a second, on its own thread, because reading metrics touches the disk. Safe for all threads;
  * no public method blocks after {@link #start}.
  */
 public final class HealthWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
-    private static final long LOOK_MILLIS = 1_000;
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** Metrics cost more than the other facts, and change slowly. */
     private static final int LOOKS_PER_READING = 3;
     /** An older judgement is itself a trouble: the thread hangs, most likely on the disk. */
@@ -56,6 +54,8 @@ public final class HealthWatch implements AutoCloseable {
      * @param limitsHint says that many users share the limit of one address
      * @param backupFailure why the last backup failed
      * @param scrubFailure why the last scrub failed
+     * @param damagedFiles the store files that are missing or truncated, a sentence each
+     * @param incompleteRecoveries the recoveries from quarantined stores that fail or have left writes out
      */
     public record Facts(
             ReplicaId self,
@@ -67,7 +67,9 @@ public final class HealthWatch implements AutoCloseable {
             List<String> fileTroubles,
             Optional<String> limitsHint,
             Optional<String> backupFailure,
-            Optional<String> scrubFailure) {
+            Optional<String> scrubFailure,
+            List<String> damagedFiles,
+            List<String> incompleteRecoveries) {
         List<String> linked() {
             return HealthWatch.linked(peers);
         }
@@ -95,16 +97,14 @@ public final class HealthWatch implements AutoCloseable {
     /** Outlives a link, because the command that starts a peer is needed when the peer is gone. */
     private final Map<ReplicaId, Machine> machines = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread looking = new Thread(task, "likewise-health");
-        looking.setDaemon(true);
-        return looking;
-    });
+    private final Supervisor supervisor;
+    private final Worker worker;
     private volatile Judged judged;
     private long looks;
-    private boolean failing;
 
-    public HealthWatch(NodeConfig config, Sources sources) {
+    public HealthWatch(NodeConfig config, Sources sources, Supervisor supervisor) {
+        this.supervisor = supervisor;
+        this.worker = supervisor.worker("health");
         this.config = config;
         this.sources = sources;
         Machine unknown = machine("");
@@ -120,8 +120,8 @@ public final class HealthWatch implements AutoCloseable {
      */
     public void start(String admin) {
         Machine machine = machine((config.settings().tls().admin().isPresent() ? "https://" : "http://") + admin);
-        OwnChecks checks = new OwnChecks(config, machine, readings);
-        thread.scheduleWithFixedDelay(() -> look(machine, checks), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        OwnChecks checks = new OwnChecks(config, machine, readings, supervisor);
+        worker.repeat(Duration.ZERO, INTERVAL, () -> look(machine, checks));
     }
 
     private Machine machine(String admin) {
@@ -181,24 +181,15 @@ public final class HealthWatch implements AutoCloseable {
     }
 
     private void look(Machine machine, OwnChecks checks) {
-        try {
-            if (looks % LOOKS_PER_READING == 0) {
-                readings.add(sources.ticks().getAsLong(), sources.metrics().get());
-            }
-            looks++;
-            Facts facts = sources.facts().get();
-            keep(new Note(
-                    machine, facts.linked(), checks.judge(facts, sources.clock().instant())));
-            notesOfPeers().forEach((peer, note) -> machines.put(peer, note.machine()));
-            machines.keySet().retainAll(facts.members().active());
-            failing = false;
-        } catch (RuntimeException e) {
-            // An exception would end the schedule. If the failure lasts, the old judgement becomes a trouble.
-            if (!failing && !thread.isShutdown()) {
-                LOG.error("This node cannot judge its health", e);
-            }
-            failing = true;
+        if (looks % LOOKS_PER_READING == 0) {
+            readings.add(sources.ticks().getAsLong(), sources.metrics().get());
         }
+        looks++;
+        Facts facts = sources.facts().get();
+        keep(new Note(
+                machine, facts.linked(), checks.judge(facts, sources.clock().instant())));
+        notesOfPeers().forEach((peer, note) -> machines.put(peer, note.machine()));
+        machines.keySet().retainAll(facts.members().active());
     }
 
     private void keep(Note note) {
@@ -217,7 +208,10 @@ public final class HealthWatch implements AutoCloseable {
                 "Its disk may hang. Its log says if there is another reason.",
                 List.of(machine.shell("look for errors of the disk:", "sudo dmesg | tail")),
                 "a-disk-fails");
-        Note note = new Note(machine, linked(sources.view().peers()), List.of(stuck));
+        // The cause may be a failure of this very worker.
+        List<Trouble> issues = Stream.concat(OwnChecks.workers(machine, supervisor).stream(), Stream.of(stuck))
+                .toList();
+        Note note = new Note(machine, linked(sources.view().peers()), issues);
         return new Judged(last.ticks(), note, note.json());
     }
 
@@ -250,6 +244,6 @@ public final class HealthWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        worker.cancel();
     }
 }

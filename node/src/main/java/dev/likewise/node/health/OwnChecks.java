@@ -14,6 +14,7 @@ import dev.likewise.node.health.HealthWatch.Facts;
 import dev.likewise.node.health.Note.Machine;
 import dev.likewise.node.health.Readings.Reading;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.region.Region.SiblingStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,17 +50,20 @@ final class OwnChecks {
     private static final double TAPS_FAILED_SHARE_MAX = 14.4 * 0.001;
     private static final double READS_FAILED_SHARE_MAX = 14.4 * 0.0001;
     private static final Duration MISMATCH_SHOWN = Duration.ofMinutes(15);
+    private static final int FILES_SHOWN = 5;
 
     private final NodeConfig config;
     private final Machine machine;
     private final Readings readings;
+    private final Supervisor supervisor;
     private final String node;
     private final String data;
     private final List<Trouble> found = new ArrayList<>();
     private double mismatches;
     private Instant mismatchShownUntil = Instant.MIN;
 
-    OwnChecks(NodeConfig config, Machine machine, Readings readings) {
+    OwnChecks(NodeConfig config, Machine machine, Readings readings, Supervisor supervisor) {
+        this.supervisor = supervisor;
         this.config = config;
         this.machine = machine;
         this.readings = readings;
@@ -68,9 +74,11 @@ final class OwnChecks {
     /** All troubles of this node, the worst first. */
     List<Trouble> judge(Facts facts, Instant now) {
         found.clear();
+        found.addAll(workers(machine, supervisor));
         facts.notReady().ifPresent(this::notWritable);
         disk();
         damage(now);
+        store(facts);
         division();
         siblings(facts);
         otherRegions(facts);
@@ -175,6 +183,36 @@ final class OwnChecks {
         double age = readings.value("likewise_audit_age_seconds").orElse(0);
         if (every > 0 && age > 2 * every) {
             add(Alert.AUDIT_OVERDUE, "", List.of(audit), node, span(age));
+        }
+    }
+
+    /** One issue for each worker that is failing or has stopped. Thread-safe. */
+    static List<Trouble> workers(Machine machine, Supervisor supervisor) {
+        return supervisor.statuses().stream()
+                .filter(status -> status.state() != Supervisor.State.HEALTHY)
+                .map(status -> (status.state() == Supervisor.State.STOPPED
+                                ? Alert.WORKER_STOPPED
+                                : Alert.WORKER_FAILING)
+                        .of(List.of(machine.node()), status.cause(), List.of(), status.worker(), machine.node()))
+                .toList();
+    }
+
+    private void store(Facts facts) {
+        SortedMap<String, Integer> rows = supervisor.unreadableRows().counts();
+        if (!rows.isEmpty()) {
+            int total = rows.values().stream().mapToInt(Integer::intValue).sum();
+            String detail = "Found in: " + String.join(", ", rows.keySet()) + ".";
+            add(Alert.ROWS_UNREADABLE, detail, List.of(machine.likewise("find the rows:", "audit")), node, total);
+        }
+        List<String> files = facts.damagedFiles();
+        if (!files.isEmpty()) {
+            String detail = files.stream().limit(FILES_SHOWN).collect(Collectors.joining("; "));
+            Step peers = machine.likewise("wait until no peer is behind:", "peers");
+            add(Alert.STORE_FILES_DAMAGED, detail, List.of(peers), node, files.size());
+        }
+        for (String detail : facts.incompleteRecoveries()) {
+            Step list = machine.shell("list the quarantined stores:", Words.program() + " salvage " + data);
+            add(Alert.RECOVERY_INCOMPLETE, detail, List.of(list), node);
         }
     }
 

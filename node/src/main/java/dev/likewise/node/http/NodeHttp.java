@@ -24,6 +24,7 @@ import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -102,9 +103,10 @@ public final class NodeHttp implements AutoCloseable {
             LongSupplier nanos)
             throws IOException {
         Filter.requireToken(settings.comments());
-        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters());
-        loops = new EventLoops(settings.eventLoops());
-        pool = new ReadPool(settings.readThreads(), settings.readQueueMax());
+        Supervisor supervisor = backend.observed().supervisor();
+        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters(), supervisor);
+        loops = new EventLoops(settings.eventLoops(), supervisor);
+        pool = new ReadPool(settings.readThreads(), settings.readQueueMax(), supervisor);
         rates = new RateLimits(settings.rates(), settings.comments(), nanos);
         drainMillis = settings.drainMillis();
         Services likes =
@@ -191,7 +193,9 @@ public final class NodeHttp implements AutoCloseable {
             throws IOException {
         var self = backend.view().self();
         HeaderBlock common = HeaderBlock.of("Likewise-Region", self.region(), "Likewise-Node", self.node());
-        Optional<Tls> certificate = tls.isPresent() ? Optional.of(Tls.open(tls.get())) : Optional.empty();
+        Optional<Tls> certificate = tls.isPresent()
+                ? Optional.of(Tls.open(tls.get(), backend.observed().supervisor()))
+                : Optional.empty();
         try {
             return new HttpServer(
                     loops, address, dispatcher, common, settings.timeouts(), backend.clock(), certificate);

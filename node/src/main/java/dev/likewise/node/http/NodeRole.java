@@ -35,7 +35,7 @@ final class NodeRole implements Role {
         this.rates = rates;
         comments = new CommentsApi(backend.core(), services, rates, settings.comments());
         audience = new AudienceApi(backend, services, rates, settings.audience());
-        streams = new ChangeStreams(settings.followersMax());
+        streams = new ChangeStreams(settings.followersMax(), services.supervisor());
         feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);
     }

@@ -3,6 +3,7 @@ package dev.likewise.node.metrics;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Clock;
@@ -31,7 +32,7 @@ public final class GatewayMetrics extends ProcessMetrics {
             int unusableFiles) {}
 
     /** Registers all metrics. Their values are read at each scrape. */
-    public GatewayMetrics(HttpCounters counters, Clock clock, Supplier<Figures> figures) {
+    public GatewayMetrics(HttpCounters counters, Clock clock, Supervisor supervisor, Supplier<Figures> figures) {
         super(counters);
         TrafficMetrics traffic = new TrafficMetrics(counters);
         MultiCollector collector = () -> {
@@ -39,6 +40,7 @@ public final class GatewayMetrics extends ProcessMetrics {
             MetricWriter out = new MetricWriter();
             traffic.write(out, now.countHits(), now.countMisses());
             UpkeepMetrics.keys(out, clock.instant(), now.certificates(), now.unusableFiles());
+            UpkeepMetrics.workers(out, supervisor);
             cells(out, now.status());
             out.counter("likewise_gateway_calls_total", "Calls to cells: first attempts, and repeats at another node.")
                     .is(now.calls(), "attempt", "first")

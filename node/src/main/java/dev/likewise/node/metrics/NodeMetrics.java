@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.peer.SiblingLinks;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore;
+import dev.likewise.node.work.Supervisor;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -95,6 +96,8 @@ public final class NodeMetrics extends ProcessMetrics {
      * @param unusableFiles how many sets of changed key or certificate files are unusable
      * @param backedUp the time of the newest backup; empty before the first
      * @param backupFailed whether the last backup failed
+     * @param damagedFiles how many store files are missing or truncated
+     * @param incompleteRecoveries how many quarantined stores are not fully recovered
      * @param wallMicros the wall clock that stamps use
      * @param clock the clock for all other times
      */
@@ -114,6 +117,9 @@ public final class NodeMetrics extends ProcessMetrics {
             IntSupplier unusableFiles,
             Supplier<Optional<Instant>> backedUp,
             BooleanSupplier backupFailed,
+            Supervisor supervisor,
+            IntSupplier damagedFiles,
+            IntSupplier incompleteRecoveries,
             LongSupplier wallMicros,
             Clock clock) {}
 

@@ -4,6 +4,7 @@ import dev.likewise.node.api.Audits;
 import dev.likewise.node.metrics.NodeMetrics.Sources;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.store.RocksNodeStore.StoreLoad;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -38,6 +39,8 @@ final class UpkeepMetrics {
                         "Time since a member came further in the division of this cell; 0 if none runs.")
                 .is(sources.divisions().progress().idleSeconds());
         store(out);
+        damage(out);
+        workers(out, sources.supervisor());
         keys(out, now, sources.certificates().get(), sources.unusableFiles().getAsInt());
         out.gauge(
                         "likewise_backup_failed",
@@ -49,6 +52,34 @@ final class UpkeepMetrics {
                                 "likewise_backup_age_seconds",
                                 "Age of this node's newest backup; absent before the first.")
                         .is(seconds(at, now)));
+    }
+
+    /** The metrics of background work, which a gateway has too. */
+    static void workers(MetricWriter out, Supervisor supervisor) {
+        MetricWriter.Counter failures =
+                out.counter("likewise_worker_failures_total", "Unexpected failures of background work.");
+        MetricWriter.Gauge failing =
+                out.gauge("likewise_worker_failing", "1 if a worker has failed within the last five minutes, else 0.");
+        MetricWriter.Gauge stopped = out.gauge(
+                "likewise_worker_stopped", "1 if a worker has stopped until the process is restarted, else 0.");
+        for (Supervisor.Status status : supervisor.statuses()) {
+            failures.is(status.failures(), "worker", status.worker());
+            failing.is(status.state() == Supervisor.State.FAILING ? 1 : 0, "worker", status.worker());
+            stopped.is(status.state() == Supervisor.State.STOPPED ? 1 : 0, "worker", status.worker());
+        }
+    }
+
+    private void damage(MetricWriter out) {
+        out.gauge(
+                        "likewise_unreadable_rows",
+                        "Distinct rows that this node could not read since its start, up to 1,000 for each table.")
+                .is(sources.supervisor().unreadableRows().counts().values().stream()
+                        .mapToInt(Integer::intValue)
+                        .sum());
+        out.gauge("likewise_damaged_store_files", "Files that the store needs, and that are missing or truncated.")
+                .is(sources.damagedFiles().getAsInt());
+        out.gauge("likewise_incomplete_recoveries", "Quarantined stores whose recovery fails, or has left writes out.")
+                .is(sources.incompleteRecoveries().getAsInt());
     }
 
     /** The metrics of certificates and key files, which a gateway has too. */

@@ -34,17 +34,18 @@ public final class Addresses {
     }
 
     /**
-     * Looks an address up. Blocks as long as the system's resolver, so do not call it on an event loop.
+     * Splits {@code host:port}, without resolving the host.
      *
-     * @throws UnknownHostException if the name is unknown or the text is not {@code host:port}
+     * @throws IllegalArgumentException if the text has another form
      */
-    static InetSocketAddress resolve(String address) throws UnknownHostException {
+    static InetSocketAddress parse(String address) {
         int colon = address.lastIndexOf(':');
         int port = colon < 1 ? -1 : port(address.substring(colon + 1));
         if (port < 0) {
-            throw new UnknownHostException("'" + address + "' (expected: host:port, port from 1 to " + PORT_MAX + ")");
+            throw new IllegalArgumentException(
+                    "'" + address + "' (expected: host:port, port from 1 to " + PORT_MAX + ")");
         }
-        return new InetSocketAddress(InetAddress.getByName(address.substring(0, colon)), port);
+        return InetSocketAddress.createUnresolved(address.substring(0, colon), port);
     }
 
     private static int port(String digits) {

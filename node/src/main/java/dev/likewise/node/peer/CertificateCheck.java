@@ -1,18 +1,19 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.node.net.LinkFailure;
 import dev.likewise.node.peer.FrameCodec.Garbled;
 import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
+import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.replication.proto.Frame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.nio.channels.ClosedChannelException;
-import java.security.GeneralSecurityException;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,7 +27,6 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     /** The event that says that the other side does not speak TLS. */
     static final Object WITHOUT_TLS = new Object();
 
-    private static final String ALERT = "Received fatal alert: ";
     /**
      * The JDK's message for a missing certificate. A client also sends none if this side does not trust its authority.
      * Newer JDKs put the alert's name in front.
@@ -41,19 +41,27 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     }
 
     private final CertifiedRegion self;
+    private final CertificateTerm term;
     private final boolean dialled;
     private final int waitMillis;
-    private final Consumer<String> refused;
+    private final Consumer<LinkFailure> refused;
     private State state = State.WAITING;
     private String region;
 
     /**
      * @param self this node's cluster and region
+     * @param term the validity of this node's certificate
      * @param waitMillis the time limit of the handshake
      * @param refused receives the reason if the handshake fails, and must close the connection
      */
-    CertificateCheck(CertifiedRegion self, boolean dialled, int waitMillis, Consumer<String> refused) {
+    CertificateCheck(
+            CertifiedRegion self,
+            CertificateTerm term,
+            boolean dialled,
+            int waitMillis,
+            Consumer<LinkFailure> refused) {
         this.self = self;
+        this.term = term;
         this.dialled = dialled;
         this.waitMillis = waitMillis;
         this.refused = refused;
@@ -66,7 +74,9 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
                 .schedule(
                         () -> {
                             if (state == State.WAITING) {
-                                refuse("no TLS handshake within " + waitMillis + " ms");
+                                refuse(new LinkFailure(
+                                        LinkFailure.Kind.NETWORK,
+                                        "the TLS handshake timed out after " + waitMillis + " ms"));
                             }
                         },
                         waitMillis,
@@ -108,7 +118,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         String wrong = "a certificate for " + CertifiedRegion.uris(certificate) + " (expected: " + self.start()
                 + " and the region)";
         if (dialled) {
-            refuse("the other side has " + wrong);
+            refuse(new LinkFailure(LinkFailure.Kind.TLS, "the other side has " + wrong));
         } else {
             // The connection must be active to send the refusal.
             ctx.fireChannelActive();
@@ -153,7 +163,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(new Garbled(detail, false));
     }
 
-    private void refuse(String why) {
+    private void refuse(LinkFailure why) {
         if (state != State.REFUSED) {
             state = State.REFUSED;
             refused.accept(why);
@@ -163,7 +173,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable real = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        if (real instanceof SSLException) {
+        if (real instanceof SSLException || (real instanceof IOException && state == State.WAITING)) {
             // With TLS 1.3 the client learns only after its handshake that the server rejects its certificate.
             refuse(reason(real));
         } else {
@@ -171,28 +181,20 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static String reason(Throwable cause) {
-        Throwable root = cause;
-        while (root.getCause() != null && !(root instanceof NotSslRecordException)) {
-            root = root.getCause();
+    /** Adds what only this side knows: its settings, and its own certificate. */
+    private LinkFailure reason(Throwable cause) {
+        LinkFailure failure = LinkFailure.of(cause);
+        String reason = failure.reason();
+        if (reason.endsWith(NONE_SHOWN)) {
+            reason = "the other side shows no certificate of an authority in gossip-tls-ca-file";
+        } else if (failure.kind() == LinkFailure.Kind.NOT_TLS) {
+            reason += " (expected: gossip-tls-cert-file and the like set there, as here)";
+        } else if (failure.kind() == LinkFailure.Kind.REJECTED_CERTIFICATE
+                && term.until().isBefore(Instant.now())) {
+            // The other side's alert does not say why.
+            reason = "this node's certificate expired at " + term.until() + ": renew "
+                    + term.file().setting();
         }
-        if (root instanceof ClosedChannelException) {
-            return "the other side ended the connection before TLS was agreed on";
-        }
-        String message = String.valueOf(root.getMessage());
-        if (root instanceof NotSslRecordException) {
-            return "the other side does not speak TLS (expected: gossip-tls-cert-file and the like set there, as here)";
-        }
-        int alert = message.indexOf(ALERT);
-        if (alert >= 0) {
-            return "the other side does not take this node's certificate: " + message.substring(alert + ALERT.length());
-        }
-        if (message.endsWith(NONE_SHOWN)) {
-            return "the other side shows no certificate of an authority in gossip-tls-ca-file";
-        }
-        if (root instanceof GeneralSecurityException) {
-            return "the other side's certificate is not trusted: " + message;
-        }
-        return "TLS: " + message;
+        return new LinkFailure(failure.kind(), reason);
     }
 }

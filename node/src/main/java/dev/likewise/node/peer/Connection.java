@@ -1,5 +1,6 @@
 package dev.likewise.node.peer;
 
+import dev.likewise.node.net.LinkFailure;
 import dev.likewise.node.peer.FrameCodec.FrameDecoder;
 import dev.likewise.node.peer.FrameCodec.FrameEncoder;
 import dev.likewise.node.peer.FrameCodec.Garbled;
@@ -58,7 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Puts the handlers into a new channel. */
     void install(Channel fresh) {
         channel = fresh;
-        if (!isDialled() && !table.hasRoomFor(fresh)) {
+        if (closing || (!isDialled() && !table.hasRoomFor(fresh))) {
             fresh.close();
             return;
         }
@@ -69,15 +70,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
         pipeline.addLast(
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         pipeline.addLast(decoder, new FrameEncoder());
-        tls.ifPresent(with -> pipeline.addLast(
-                new CertificateCheck(with.self(), isDialled(), settings.connectMillis(), this::notSecured)));
+        tls.ifPresent(with -> pipeline.addLast(new CertificateCheck(
+                with.self(), with.term(), isDialled(), settings.connectMillis(), this::notSecured)));
         pipeline.addLast(faults, this);
     }
 
-    private void notSecured(String why) {
-        table.notSecured(this, why);
-        // The protocol uses the same prefix when it refuses a Hello, so operators see one state.
-        closeNow("refused: " + why);
+    private void notSecured(LinkFailure failure) {
+        if (isDialled() && failure.kind() == LinkFailure.Kind.NETWORK) {
+            table.dialFailed(link, failure.reason());
+            closeNow(failure.reason());
+        } else {
+            table.notSecured(this, failure.reason());
+            // The protocol uses the same prefix when it refuses a Hello, so operators see one state.
+            closeNow("refused: " + failure.reason());
+        }
     }
 
     @Override
@@ -188,7 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             log.error("{} is closed because of a bug", this, cause);
         }
         closing = true;
-        closeNow(String.valueOf(cause.getMessage()));
+        closeNow(LinkFailure.of(cause).reason());
     }
 
     void setReading(boolean on) {

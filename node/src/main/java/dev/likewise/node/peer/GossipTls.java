@@ -5,6 +5,8 @@ import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.WatchedFiles;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,7 +18,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -36,17 +38,18 @@ final class GossipTls implements AutoCloseable {
 
     private final GossipTlsFiles files;
     private final WatchedFiles<Contexts> contexts;
-    private final WatchedFiles.Poller watch;
+    private final Worker watch;
 
     /**
      * Reads the files and begins to watch them. Blocks.
      *
      * @throws IOException if a file is unusable; the message says which, and why
      */
-    GossipTls(GossipTlsFiles files) throws IOException {
+    GossipTls(GossipTlsFiles files, Supervisor supervisor) throws IOException {
         this.files = files;
         this.contexts = new WatchedFiles<>(files.paths(), () -> read(files));
-        this.watch = new WatchedFiles.Poller("likewise-gossip-tls", files.own().checkMillis(), List.of(contexts));
+        this.watch = supervisor.worker("gossip-tls-files");
+        watch.repeat(Duration.ofMillis(files.own().checkMillis()), contexts::look);
     }
 
     /**
@@ -129,6 +132,6 @@ final class GossipTls implements AutoCloseable {
     /** Stops watching the files. */
     @Override
     public void close() {
-        watch.close();
+        watch.cancel();
     }
 }

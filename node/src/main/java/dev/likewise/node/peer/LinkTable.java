@@ -94,7 +94,7 @@ final class LinkTable implements LinkDriver {
         sockets.dial(connection, address, failure -> dialFailed(link, failure));
     }
 
-    private void dialFailed(long link, String failure) {
+    void dialFailed(long link, String failure) {
         Connection connection = links.remove(link);
         if (connection != null) {
             inbox.dialFailed(connection.address(), failure);

@@ -7,6 +7,7 @@ import dev.likewise.node.api.Retirements;
 import dev.likewise.node.api.Retirements.Retired;
 import dev.likewise.node.peer.LinkFaults.Directory;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.Gossip.LinkStatus;
@@ -42,8 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLinks implements Retirements {
     private static final int STATUS_EVERY_TICKS = 4;
-    private static final long COMPLAIN_EVERY_MILLIS = 10_000;
     private static final long RETIREMENT_WAIT_MILLIS = 5_000;
+    private static final String WORKER = "gossip";
 
     private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
 
@@ -58,6 +59,7 @@ public final class PeerLinks implements Retirements {
     private final LocalNode node;
     private final ClockWatch clockWatch;
     private final ShardInbox inbox;
+    private final Supervisor supervisor;
 
     private volatile List<PeerStatus> status = List.of();
     private volatile Supplier<String> health = () -> "";
@@ -73,7 +75,7 @@ public final class PeerLinks implements Retirements {
     private Gossip gossip;
     private Channel server;
     private int tick;
-    private long lastComplaint;
+
     private ClockWatch.Verdict clockVerdict = ClockWatch.Verdict.RIGHT;
 
     /**
@@ -84,13 +86,19 @@ public final class PeerLinks implements Retirements {
      * @param inbox receives what peers send
      */
     public PeerLinks(
-            PeerSettings settings, LocalNode node, Supplier<Now> clock, GossipFactory factory, ShardInbox inbox) {
+            PeerSettings settings,
+            LocalNode node,
+            Supplier<Now> clock,
+            GossipFactory factory,
+            ShardInbox inbox,
+            Supervisor supervisor) {
+        this.supervisor = supervisor;
         this.settings = settings;
         this.clock = clock;
         this.factory = factory;
         Directory directory = new Directory(node.self(), node.members().get());
         this.faults = new LinkFaults(directory, () -> clock.get().ticks(), this::faultsChanged);
-        this.sockets = new Sockets(settings);
+        this.sockets = new Sockets(settings, supervisor);
         this.loop = sockets.loop();
         this.table = new LinkTable(settings, clock, sockets, faults, inbox);
         this.board = new StatusBoard(node, table);
@@ -109,7 +117,7 @@ public final class PeerLinks implements Retirements {
         boolean started = false;
         try {
             if (settings.tls().isPresent()) {
-                tls = Optional.of(new GossipTls(settings.tls().get()));
+                tls = Optional.of(new GossipTls(settings.tls().get(), supervisor));
                 table.secure(tls.get());
             }
             server = sockets.listen(channel -> table.newConnection("").install(channel));
@@ -149,7 +157,8 @@ public final class PeerLinks implements Retirements {
         gossip = factory.create(bound, table);
         table.attach(gossip);
         server.config().setAutoRead(true);
-        loop.scheduleAtFixedRate(() -> guarded(this::tick), 0, settings.tickMillis(), TimeUnit.MILLISECONDS);
+        onLoop(this::tick);
+        supervisor.repeatOn(loop, WORKER, settings.tickMillis(), this::tick);
     }
 
     private void tick() {
@@ -315,19 +324,9 @@ public final class PeerLinks implements Retirements {
         }
     }
 
-    /** Catches bugs, so that the ticks continue. Limits how often they are logged. */
     private void guarded(Runnable work) {
-        if (gossip == null) {
-            return;
-        }
-        try {
-            work.run();
-        } catch (RuntimeException e) {
-            long now = clock.get().ticks();
-            if (lastComplaint == 0 || now - lastComplaint >= COMPLAIN_EVERY_MILLIS) {
-                lastComplaint = now;
-                log.error("a bug in the links", e);
-            }
+        if (gossip != null) {
+            supervisor.runGuarded(WORKER, work);
         }
     }
 

@@ -7,30 +7,25 @@ import dev.likewise.node.api.Reads.CountWatch;
 import dev.likewise.node.api.Reads.Watched;
 import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.LikeReader;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes changed counts on the channels {@code likes:POST}, once a tick. A tap only marks its post. Unlike the live
  * counts of HTTP, a pattern asks for posts that no client has named. Safe for all threads.
  */
 final class Publisher implements CountWatch, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
     private static final String PREFIX = "likes:";
-    private static final long STOP_SECONDS = 5;
 
     /** If more posts change in one tick, the clients with patterns are disconnected, because they would miss counts. */
     static final int CHANGED_POSTS_MAX = 100_000;
@@ -51,13 +46,13 @@ final class Publisher implements CountWatch, AutoCloseable {
     private final Set<Subscriber> byPattern = ConcurrentHashMap.newKeySet();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean overflowed = new AtomicBoolean();
-    private final ScheduledExecutorService ticker =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-publish"));
+    private final Worker ticker;
 
-    Publisher(LikeReader reader, LiveSettings settings) {
+    Publisher(LikeReader reader, LiveSettings settings, Supervisor supervisor) {
         this.reader = reader;
         this.channelRoom = new Semaphore(settings.watchedMax());
-        ticker.scheduleWithFixedDelay(this::tick, settings.tickMillis(), settings.tickMillis(), TimeUnit.MILLISECONDS);
+        this.ticker = supervisor.worker("redis-publish");
+        ticker.repeat(Duration.ofMillis(settings.tickMillis()), this::publish);
     }
 
     /** @throws RedisError if nothing can ever be published on this channel */
@@ -112,14 +107,6 @@ final class Publisher implements CountWatch, AutoCloseable {
         changed.addAll(byPost.keySet());
     }
 
-    private void tick() {
-        try {
-            publish();
-        } catch (RuntimeException e) {
-            SafeLog.error(LOG, "Counts could not be published", e);
-        }
-    }
-
     private void publish() {
         if (overflowed.getAndSet(false)) {
             byPattern.forEach(Subscriber::disconnect);
@@ -167,13 +154,6 @@ final class Publisher implements CountWatch, AutoCloseable {
     /** Waits for a running tick, because the tick reads the store. */
     @Override
     public void close() {
-        ticker.shutdownNow();
-        try {
-            if (!ticker.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("The last tick did not end in time");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ticker.close();
     }
 }

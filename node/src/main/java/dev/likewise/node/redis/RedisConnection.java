@@ -118,8 +118,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         handshake = new Handshake(services, this, replies, id);
         writes = new Writes(server.taps, services, this);
         subscriber = new Subscriber(server.publisher, services.counters(), this, replies);
-        checks = executor()
-                .scheduleWithFixedDelay(this::checkDeadlines, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        checks = services.supervisor().repeatOn(executor(), "redis-timeouts", CHECK_MILLIS, this::checkDeadlines);
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class RedisServer implements AutoCloseable {
         http = beside.publicPort();
         services = beside.live().services();
         queries = new Queries(services.likersVisibility(), taps);
-        publisher = new Publisher(services.reader(), beside.live().settings());
+        publisher = new Publisher(services.reader(), beside.live().settings(), services.supervisor());
         ChannelFuture bound = http.listen(address, this::accept);
         listening = bound.channel();
         if (!bound.isSuccess()) {

@@ -8,9 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,43 +97,6 @@ public final class WatchedFiles<T> {
             return ByteBuffer.wrap(in.readNBytes(BYTES_MAX));
         } catch (IOException e) {
             return MISSING;
-        }
-    }
-
-    /** A daemon thread that looks at some files again and again, from its construction until {@link #close}. */
-    public static final class Poller implements AutoCloseable {
-        private final ScheduledExecutorService thread;
-
-        /**
-         * Begins at once.
-         *
-         * @param name the thread's name
-         * @param pauseMillis pause between two looks
-         */
-        public Poller(String name, long pauseMillis, List<WatchedFiles<?>> files) {
-            thread = Executors.newSingleThreadScheduledExecutor(task -> {
-                Thread poller = new Thread(task, name);
-                poller.setDaemon(true);
-                return poller;
-            });
-            if (!files.isEmpty()) {
-                thread.scheduleWithFixedDelay(
-                        () -> files.forEach(Poller::look), pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
-            }
-        }
-
-        /** Catches everything, because the executor ends a schedule at its first exception. */
-        private static void look(WatchedFiles<?> files) {
-            try {
-                files.look();
-            } catch (RuntimeException e) {
-                LOG.error("Looking at a file failed", e);
-            }
-        }
-
-        @Override
-        public void close() {
-            thread.shutdownNow();
         }
     }
 }

@@ -1,4 +1,5 @@
 /**
- * Keys and certificates that the node reads from files, and log output without user data. Depends on nothing else here.
+ * Keys and certificates that the node reads from files, private files, and log output without user data. Depends on
+ * nothing else here.
  */
 package dev.likewise.node.security;

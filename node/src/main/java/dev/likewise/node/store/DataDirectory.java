@@ -4,6 +4,7 @@ import dev.likewise.crdt.Canonical;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.StoreSettings;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.node.store.Database.NativeStack;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.StoreException;
@@ -83,7 +84,7 @@ public final class DataDirectory {
         }
         Path unfinished = dir.resolve(UNFINISHED);
         try {
-            Files.createDirectories(unfinished);
+            PrivateFiles.createDirectories(unfinished);
             try (Database database = openLocked(unfinished, StoreSettings.DEFAULT, true)) {
                 database.write(firstRows(database, identity, members));
                 database.sync();

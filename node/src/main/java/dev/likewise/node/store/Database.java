@@ -13,6 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -382,6 +384,26 @@ final class Database implements Wal, AutoCloseable {
             for (ColumnFamilyHandle family : handles.values()) {
                 rocks.compactRange(family, null, null, rewriting);
             }
+        } finally {
+            guard.leave();
+        }
+    }
+
+    /** The table files, the manifest and {@code CURRENT}, by name, each with the bytes that it must have at least. */
+    SortedMap<String, Long> liveFiles() {
+        guard.enter();
+        try {
+            SortedMap<String, Long> files = new TreeMap<>(Map.of("CURRENT", 1L));
+            RocksDB.LiveFiles live = rocks.getLiveFiles(false);
+            live.files.stream()
+                    .filter(file -> file.contains("MANIFEST"))
+                    .forEach(file -> files.put(Path.of(file).getFileName().toString(), live.manifestFileSize));
+            rocks.getLiveFilesMetaData()
+                    .forEach(table ->
+                            files.put(Path.of(table.fileName()).getFileName().toString(), table.size()));
+            return files;
+        } catch (RocksDBException e) {
+            throw unreadable(Family.META, e);
         } finally {
             guard.leave();
         }

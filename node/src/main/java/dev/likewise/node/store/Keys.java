@@ -6,7 +6,7 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader.Tombstone;
-import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -244,7 +244,7 @@ final class Keys {
          * Decodes one row. The exception leaves out the key, because it is logged and a key may hold a post and a user.
          * The log shows the key at DEBUG only.
          *
-         * @throws StoreException if the bytes are damaged
+         * @throws UnreadableRowException if the bytes are damaged
          */
         <T> T decode(byte[] key, Supplier<T> decoding) {
             try {
@@ -252,7 +252,7 @@ final class Keys {
             } catch (IllegalArgumentException | ArithmeticException e) {
                 LOGGER.debug(
                         "A row of {} cannot be read: {}", this, HexFormat.of().formatHex(key));
-                throw new StoreException(
+                throw new UnreadableRowException(
                         "a row of " + label() + " cannot be read (" + e.getMessage()
                                 + "): the disk is damaged; set the data directory aside and let the node start over",
                         e);

@@ -59,6 +59,7 @@ final class MemberLists {
     private final IntFunction<BatchWriter> batches;
     private final Consumer<byte[]> writes;
     private final Executor behind;
+    private final RowDamage damage;
 
     /** The stored notes. One writer makes all changes of a row, so these are in order. */
     private final Queue<Note> waiting = new ConcurrentLinkedQueue<>();
@@ -75,7 +76,13 @@ final class MemberLists {
      * @param writes writes a batch, or throws {@link StoreException}
      * @param behind runs the writing of rows
      */
-    MemberLists(Database database, IntFunction<BatchWriter> batches, Consumer<byte[]> writes, Executor behind) {
+    MemberLists(
+            Database database,
+            IntFunction<BatchWriter> batches,
+            Consumer<byte[]> writes,
+            Executor behind,
+            RowDamage damage) {
+        this.damage = damage;
         this.database = database;
         this.batches = batches;
         this.writes = writes;
@@ -198,7 +205,12 @@ final class MemberLists {
         // Notes may erase rows of a full page. Each further scan is much longer, because each applies all notes.
         for (long more = limit; rows.size() < limit && Arrays.compareUnsigned(from, end) < 0; more *= SCAN_GROWTH) {
             long enough = rows.size() + more;
-            database.scan(Family.MEMBERS, from, end, once, (key, value) -> rows.add(key) && rows.size() < enough);
+            database.scan(
+                    Family.MEMBERS,
+                    from,
+                    end,
+                    once,
+                    (key, value) -> !isReadable(key) || (rows.add(key) && rows.size() < enough));
             byte[] to = rows.size() < enough ? end : Keys.next(Keys.buffer().raw(rows.last()));
             for (Note note : notes) {
                 note.applyTo(rows, from, to);
@@ -209,6 +221,10 @@ final class MemberLists {
                 .limit(limit)
                 .map(key -> Family.MEMBERS.decode(key, () -> Keys.member(key)))
                 .toList();
+    }
+
+    private boolean isReadable(byte[] key) {
+        return damage.decodeOrSkip(Family.MEMBERS, key, () -> Keys.member(key)).isPresent();
     }
 
     private static byte[] keyAfter(MemberRow row) {

@@ -27,6 +27,7 @@ final class ReceiptTable {
 
     private final Database database;
     private final ReplicaTable replicas;
+    private final RowDamage damage;
     private final NavigableSet<Integer> days = new ConcurrentSkipListSet<>();
     private final int keptDays;
 
@@ -35,7 +36,8 @@ final class ReceiptTable {
      *
      * @param ttlMillis the shortest time for which a receipt is kept
      */
-    ReceiptTable(Database database, ReplicaTable replicas, long ttlMillis) {
+    ReceiptTable(Database database, ReplicaTable replicas, long ttlMillis, RowDamage damage) {
+        this.damage = damage;
         this.database = database;
         this.replicas = replicas;
         this.keptDays = Math.toIntExact(Math.floorDiv(ttlMillis + DAY_MILLIS - 1, DAY_MILLIS));
@@ -119,19 +121,22 @@ final class ReceiptTable {
                 from.toByteArray(),
                 BEYOND,
                 true,
-                (row, value) -> Family.RECEIPTS.decode(row, () -> {
-                    ByteReader in = new ByteReader(row);
-                    int day = in.u32();
-                    if (page.getReceiptsCount() == limit || (page.getReceiptsCount() > 0 && day != page.getDay())) {
-                        page.setNext(ByteString.copyFrom(row));
-                        return false;
-                    }
-                    String user = in.terminatedId();
-                    ReceiptKey key = new ReceiptKey(in.u64(), in.u64());
-                    page.setDay(day)
-                            .addReceipts(ReceiptEntries.entry(Values.readReceipt(user, key, value, replicas::replica)));
-                    return true;
-                }));
+                (row, value) -> damage.decodeOrSkip(Family.RECEIPTS, row, () -> {
+                            ByteReader in = new ByteReader(row);
+                            int day = in.u32();
+                            if (page.getReceiptsCount() == limit
+                                    || (page.getReceiptsCount() > 0 && day != page.getDay())) {
+                                page.setNext(ByteString.copyFrom(row));
+                                return false;
+                            }
+                            String user = in.terminatedId();
+                            ReceiptKey key = new ReceiptKey(in.u64(), in.u64());
+                            page.setDay(day)
+                                    .addReceipts(ReceiptEntries.entry(
+                                            Values.readReceipt(user, key, value, replicas::replica)));
+                            return true;
+                        })
+                        .orElse(true));
         return page;
     }
 }

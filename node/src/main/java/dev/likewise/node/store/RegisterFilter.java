@@ -84,19 +84,8 @@ final class RegisterFilter {
         return bits;
     }
 
-    /**
-     * Starts the scan. This thread reads the first page, which is all of a small store. Another thread reads the rest,
-     * so that a large store opens as fast. That thread ends when the database is closed.
-     */
-    void fill() {
-        if (scanPage()) {
-            Thread thread = new Thread(this::scanRest, "likewise-filter");
-            thread.setDaemon(true);
-            thread.start();
-        }
-    }
-
-    private void scanRest() {
+    /** Scans the remaining pages. Blocks until the filter is complete or the database is closed. */
+    void scanRest() {
         try {
             for (long begun = System.nanoTime(); scanPage(); begun = System.nanoTime()) {
                 // The pause is as long as the page, so the scan takes half of one core at most.

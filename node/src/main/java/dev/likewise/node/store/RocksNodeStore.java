@@ -10,6 +10,8 @@ import dev.likewise.node.engine.EngineStore;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.node.store.RocksShardReader.SparseRelations;
 import dev.likewise.node.store.WritePath.StoreHealth;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.proto.ReceiptsPage;
 import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.MemberRow;
@@ -18,6 +20,7 @@ import dev.likewise.replication.store.Receipt;
 import dev.likewise.replication.store.Receipt.ReceiptKey;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -26,8 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 
@@ -37,13 +38,6 @@ import org.rocksdb.RocksDBException;
  */
 public final class RocksNodeStore implements EngineStore {
     private static final int BYTES_PER_REGISTER = 128;
-
-    /** Writes the rows of members' lists for all stores of this process. An idle thread ends after a minute. */
-    private static final Executor BEHIND = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "likewise-lists");
-        thread.setDaemon(true);
-        return thread;
-    });
 
     private final DataDirectory directory;
     private final Database database;
@@ -56,6 +50,13 @@ public final class RocksNodeStore implements EngineStore {
     private WritePath writes;
     private final ReceiptTable receipts;
     private final MemberLists lists;
+    private final RowDamage damage = new RowDamage();
+    private final LiveFiles files;
+    private final boolean filterUnfinished;
+
+    /** Empty while the store is used offline. The committing thread then writes the lists itself. */
+    private volatile Optional<Worker> background = Optional.empty();
+
     private final List<RocksShardReader> readers;
     private final Map<Family, Integer> familyNumbers = new EnumMap<>(Family.class);
 
@@ -65,18 +66,49 @@ public final class RocksNodeStore implements EngineStore {
         this.writeBufferBytes = options.writeBufferBytes();
         this.identity = readIdentity(database);
         this.replicas = ReplicaTable.read(database);
-        this.sparse = SparseRelations.of(database, identity.placement().shards());
+        this.sparse = SparseRelations.of(database, identity.placement().shards(), damage);
         this.filter = new RegisterFilter(database, options.registerFilterBytes());
         this.writes = new WritePath(database.dir(), database);
-        this.receipts = new ReceiptTable(database, replicas, options.receiptTtlMillis());
-        this.lists = new MemberLists(database, this::batch, batch -> writes.write(batch), BEHIND);
+        this.receipts = new ReceiptTable(database, replicas, options.receiptTtlMillis(), damage);
+        this.lists = new MemberLists(database, this::batch, batch -> writes.write(batch), this::inBackground, damage);
         this.readers = IntStream.range(0, identity.placement().shards())
-                .mapToObj(shard -> new RocksShardReader(database, replicas, sparse, filter, shard))
+                .mapToObj(shard ->
+                        new RocksShardReader(database, replicas, sparse, filter, damage, shard, Optional.empty()))
                 .toList();
         for (Family family : Family.values()) {
             familyNumbers.put(family, database.familyNumber(family));
         }
-        filter.fill();
+        this.files = new LiveFiles(database);
+        // The first page is all of a small store. A large one must open as fast, so the rest waits for a worker.
+        this.filterUnfinished = filter.scanPage();
+    }
+
+    private void inBackground(Runnable task) {
+        background.ifPresentOrElse(worker -> worker.execute(task::run), task);
+    }
+
+    /**
+     * Starts this store's background work, and reports its unreadable rows to a node's health. Call this once, before
+     * other threads get the store.
+     */
+    public RocksNodeStore supervisedBy(Supervisor supervisor) {
+        damage.reportTo(supervisor.unreadableRows());
+        // One thread for the lists, and one for the filter.
+        Worker worker = supervisor.worker("store", 2);
+        background = Optional.of(worker);
+        if (filterUnfinished) {
+            worker.retry(filter::scanRest);
+        }
+        return this;
+    }
+
+    /**
+     * The files that this store needs for its next start, and that are missing or truncated; a sentence each. Blocks.
+     *
+     * @throws IllegalStateException if the store is closed
+     */
+    public List<String> damagedFiles() throws IOException {
+        return files.damaged();
     }
 
     private static StoreIdentity readIdentity(Database database) {
@@ -406,6 +438,7 @@ public final class RocksNodeStore implements EngineStore {
             // Leaves complete lists on disk, so that the next open has no notes to load.
             lists.tryToWriteRows();
         }
+        background.ifPresent(Worker::cancel);
         database.close(writes.health() == StoreHealth.WRITABLE);
     }
 

@@ -1,7 +1,7 @@
 package dev.likewise.node.store;
 
+import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.PnVector;
-import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
@@ -17,7 +17,10 @@ import dev.likewise.replication.store.ShardReader.Tombstone;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -34,15 +38,32 @@ final class RocksShardReader implements ShardReader {
     private final ReplicaTable replicas;
     private final SparseRelations sparse;
     private final RegisterFilter filter;
+    private final RowDamage damage;
     private final int shard;
 
+    /** Present in a view that {@link #skipping} has made. */
+    private final Optional<Consumer<UnreadableRow>> skipped;
+
     RocksShardReader(
-            Database database, ReplicaTable replicas, SparseRelations sparse, RegisterFilter filter, int shard) {
+            Database database,
+            ReplicaTable replicas,
+            SparseRelations sparse,
+            RegisterFilter filter,
+            RowDamage damage,
+            int shard,
+            Optional<Consumer<UnreadableRow>> skipped) {
         this.database = database;
         this.replicas = replicas;
         this.sparse = sparse;
         this.filter = filter;
+        this.damage = damage;
         this.shard = shard;
+        this.skipped = skipped;
+    }
+
+    @Override
+    public ShardReader skipping(Consumer<UnreadableRow> listener) {
+        return new RocksShardReader(database, replicas, sparse, filter, damage, shard, Optional.of(listener));
     }
 
     @Override
@@ -74,6 +95,16 @@ final class RocksShardReader implements ShardReader {
 
     private StoredRegister read(RegisterKey key) {
         byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
+        return registerOrNone(key, row, database.get(Family.EDGES, row));
+    }
+
+    @Override
+    public StoredRegister register(RegisterKey key) {
+        database.requireOpen();
+        if (!mayHold(key)) {
+            return StoredRegister.NONE;
+        }
+        byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
         return register(row, database.get(Family.EDGES, row));
     }
 
@@ -88,10 +119,46 @@ final class RocksShardReader implements ShardReader {
         return peek.isKnown() ? register(row, peek.value()) : null;
     }
 
-    private StoredRegister register(byte[] key, byte[] value) {
-        return value == null
-                ? StoredRegister.NONE
-                : Family.EDGES.decode(key, () -> Values.readRegister(value, replicas::replica));
+    private StoredRegister register(byte[] row, byte[] value) {
+        try {
+            return value == null
+                    ? StoredRegister.NONE
+                    : Family.EDGES.decode(row, () -> Values.readRegister(value, replicas::replica));
+        } catch (UnreadableRowException e) {
+            damage.record(Family.EDGES, row, e);
+            throw e;
+        }
+    }
+
+    private StoredRegister registerOrNone(RegisterKey key, byte[] row, byte[] value) {
+        try {
+            return register(row, value);
+        } catch (UnreadableRowException e) {
+            skipped.ifPresent(listener -> listener.accept(UnreadableRow.of(key, e.getMessage())));
+            return StoredRegister.NONE;
+        }
+    }
+
+    /** Decodes a row that a scan has found; empty if the scan must skip it. */
+    private Optional<KeyedRegister> scanned(byte[] row, byte[] value) {
+        RegisterKey key;
+        try {
+            key = Family.EDGES.decode(row, () -> checked(Keys.register(row)));
+        } catch (UnreadableRowException e) {
+            damage.record(Family.EDGES, row, e);
+            skipped.ifPresent(listener -> listener.accept(
+                    new UnreadableRow(Arrays.hashCode(row), Optional.empty(), Optional.empty(), e.getMessage())));
+            return Optional.empty();
+        }
+        StoredRegister stored = registerOrNone(key, row, value);
+        return stored.isNone() ? Optional.empty() : Optional.of(new KeyedRegister(key, stored));
+    }
+
+    /** An invalid id could be neither the cursor of the next page nor sent to a peer or a consumer. */
+    private static RegisterKey checked(RegisterKey key) {
+        Ids.check("subject", key.subject().id());
+        Ids.check("member", key.member());
+        return key;
     }
 
     @Override
@@ -138,8 +205,7 @@ final class RocksShardReader implements ShardReader {
 
     private void visitRegisters(byte[] prefix, boolean once, BiConsumer<RegisterKey, StoredRegister> visitor) {
         scan(Family.EDGES, prefix, once, (row, value) -> {
-            RegisterKey key = Family.EDGES.decode(row, () -> Keys.register(row));
-            visitor.accept(key, register(row, value));
+            scanned(row, value).ifPresent(found -> visitor.accept(found.key(), found.stored()));
             return true;
         });
     }
@@ -166,11 +232,10 @@ final class RocksShardReader implements ShardReader {
 
     private Database.RowVisitor collect(List<PresentMember> members, int limit) {
         return (row, value) -> {
-            Register register = register(row, value).register();
-            if (register.present()) {
-                RegisterKey key = Family.EDGES.decode(row, () -> Keys.register(row));
-                members.add(new PresentMember(key.member(), register));
-            }
+            scanned(row, value)
+                    .filter(found -> found.stored().register().present())
+                    .ifPresent(found -> members.add(new PresentMember(
+                            found.key().member(), found.stored().register())));
             return members.size() < limit;
         };
     }
@@ -309,8 +374,7 @@ final class RocksShardReader implements ShardReader {
         private List<KeyedRegister> registers(byte[] from, byte[] to, int limit) {
             List<KeyedRegister> rows = new ArrayList<>();
             pin.scan(Family.EDGES, from, to, (key, value) -> {
-                RegisterKey register = Family.EDGES.decode(key, () -> Keys.register(key));
-                rows.add(new KeyedRegister(register, register(key, value)));
+                scanned(key, value).ifPresent(rows::add);
                 return rows.size() < limit;
             });
             return rows;
@@ -322,7 +386,7 @@ final class RocksShardReader implements ShardReader {
             for (RegisterKey key : keys) {
                 byte[] row = Keys.register(Keys.buffer(), shard, key).toBytes();
                 byte[] value = pin.get(Family.EDGES, row);
-                registers.add(register(row, value));
+                registers.add(registerOrNone(key, row, value));
             }
             return registers;
         }
@@ -348,6 +412,9 @@ final class RocksShardReader implements ShardReader {
         private Subject subject;
         private PnVector columns = PnVector.EMPTY;
 
+        /** Whether a row of this subject was unreadable. Its other columns alone would give a wrong count. */
+        private boolean incomplete;
+
         /** @param visitor called for each subject when its last row was seen; for the last subject by {@link #end} */
         ColumnsCollector(BiConsumer<Subject, PnVector> visitor) {
             this.visitor = visitor;
@@ -355,24 +422,34 @@ final class RocksShardReader implements ShardReader {
 
         @Override
         public boolean visit(byte[] key, byte[] value) {
-            Subject of = Family.COLUMNS.decode(key, () -> Keys.columnSubject(key));
-            if (!of.equals(subject)) {
-                end();
-                subject = of;
+            Optional<Subject> known = Optional.empty();
+            try {
+                Subject of = Family.COLUMNS.decode(key, () -> Keys.columnSubject(key));
+                if (!of.equals(subject)) {
+                    end();
+                    subject = of;
+                }
+                known = Optional.of(of);
+                columns = Family.COLUMNS.decode(
+                        key, () -> columns.with(replicas.replica(Keys.lastNumber(key)), Values.readColumn(value)));
+            } catch (UnreadableRowException e) {
+                damage.record(Family.COLUMNS, key, e);
+                skipped.orElseThrow(() -> e)
+                        .accept(new UnreadableRow(Arrays.hashCode(key), known, Optional.empty(), e.getMessage()));
+                incomplete |= known.isPresent();
             }
-            columns = Family.COLUMNS.decode(
-                    key, () -> columns.with(replicas.replica(Keys.lastNumber(key)), Values.readColumn(value)));
             return true;
         }
 
         PnVector columns() {
-            return columns;
+            return incomplete ? PnVector.EMPTY : columns;
         }
 
         void end() {
-            if (!columns.isEmpty()) {
+            if (!columns().isEmpty()) {
                 visitor.accept(subject, columns);
             }
+            incomplete = false;
             columns = PnVector.EMPTY;
         }
     }
@@ -419,16 +496,15 @@ final class RocksShardReader implements ShardReader {
         private final AtomicLongArray words = new AtomicLongArray(BITS / Long.SIZE);
 
         /** Builds the bitmap from all rows of these relations. */
-        static SparseRelations of(Database database, int shards) {
+        static SparseRelations of(Database database, int shards, RowDamage damage) {
             SparseRelations sparse = new SparseRelations();
             ByteWriter writer = Keys.buffer();
             for (int shard = 0; shard < shards; shard++) {
                 for (int relation : RELATIONS) {
                     byte[] from = Keys.relation(writer.clear(), shard, relation).toBytes();
                     database.scan(Family.EDGES, from, Keys.after(from), true, (row, value) -> {
-                        sparse.add(Family.EDGES
-                                .decode(row, () -> Keys.register(row))
-                                .subject());
+                        damage.decodeOrSkip(Family.EDGES, row, () -> Keys.register(row))
+                                .ifPresent(key -> sparse.add(key.subject()));
                         return true;
                     });
                 }

@@ -23,6 +23,7 @@ import dev.likewise.node.api.AuditReport.AuditFinding.Kind;
 import dev.likewise.node.api.AuditReport.State;
 import dev.likewise.node.api.Audits;
 import dev.likewise.node.config.Settings.AuditSettings;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.PeerView;
 import dev.likewise.replication.store.Commit.StageWrite;
@@ -55,7 +56,8 @@ class AuditorTest {
                 node.parts(),
                 Clock.systemUTC(),
                 System::nanoTime,
-                new SplittableRandom(7));
+                new SplittableRandom(7),
+                new Supervisor());
         auditor.start();
         return auditor;
     }
@@ -246,7 +248,8 @@ class AuditorTest {
                 node.parts(),
                 Clock.systemUTC(),
                 new HurriedClock(),
-                new SplittableRandom(7));
+                new SplittableRandom(7),
+                new Supervisor());
         auditor.start();
         AuditReport report = done(REPAIR);
         assertThat(report.drift()).singleElement().satisfies(finding -> {

@@ -22,6 +22,7 @@ import dev.likewise.node.api.Divisions.Progress;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.store.Tampering;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.testkit.Slow;
@@ -325,6 +326,25 @@ class DivisionTest {
         nodes.get("eu-a").retirements().retire(loser);
 
         awaitApart("p");
+    }
+
+    @Test
+    void splitCompletesDespiteAnUnreadableRegister() throws Exception {
+        begin("eu-a", "eu-b");
+        like("eu-a", "p", 0, 50);
+        like("eu-a", "damaged", 0, 1);
+        cluster.awaitConverged();
+        RegisterKey key = RegisterKey.like("damaged", "u0");
+        int shard = nodes.get("eu-b").view().placement().shardOf(key);
+        stop("eu-b");
+        Tampering.garbleEdge(config("eu-b").data(), shard, key);
+        start("eu-b");
+
+        divide("eu-a", "b");
+
+        await().until(() ->
+                nodes.values().stream().noneMatch(node -> node.cell().held().isAll()));
+        awaitCounts("p");
     }
 
     @Test

@@ -58,7 +58,7 @@ class SetAsideTest {
         assertThat(all.get(0).bytes()).isBetween(1_000L, 2_000L);
         assertThat(all.get(0).retaken()).isEqualTo(Retaken.DONE);
         assertThat(all.get(0).report())
-                .contains(new SetAside.Report(data.resolve("set-aside/0a/report.jsonl"), "eu/eu-1/0c", 40, 2, 8, 1));
+                .contains(new SetAside.Report(data.resolve("set-aside/0a/report.jsonl"), "eu/eu-1/0c", 40, 2, 8, 1, 0));
         assertThat(all.get(1).retaken()).isEqualTo(Retaken.NOT_YET);
         assertThat(all.get(1).report()).isEmpty();
     }

@@ -12,6 +12,7 @@ import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.config.Settings.StoreSettings;
 import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.StoreIdentity;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.store.NodeStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,8 @@ class StoreBackupsTest {
                 Optional.of(dir),
                 this::whenReleased,
                 () -> false,
-                Clock.systemUTC());
+                Clock.systemUTC(),
+                new Supervisor());
     }
 
     private NodeStore whenReleased() {

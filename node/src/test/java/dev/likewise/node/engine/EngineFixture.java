@@ -4,6 +4,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.api.Taps.Accepted;
 import dev.likewise.node.config.Settings.EngineSettings;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects.ShardSend;
 import dev.likewise.replication.replica.Replica.Beginning;
 import dev.likewise.replication.replica.ReplicaSettings;
@@ -24,12 +25,13 @@ final class EngineFixture implements AutoCloseable {
     final SystemClock clock = new SystemClock(() -> System.nanoTime() + stoodStill.get());
     final List<ShardSend> sent = new ArrayList<>();
     final ShardPlacement placement;
+    final Supervisor supervisor = new Supervisor();
     final Engine engine;
 
     EngineFixture(EngineSettings settings, ShardPlacement placement, Stepper.Factory steppers) {
         this.placement = placement;
         ControlledStore store = ControlledStore.create(placement.shards(), disk);
-        engine = new Engine(settings, placement, SELF, clock, steppers, store, disk::reopen);
+        engine = new Engine(settings, placement, SELF, clock, steppers, store, disk::reopen, supervisor);
         engine.sendTo(this::send);
     }
 

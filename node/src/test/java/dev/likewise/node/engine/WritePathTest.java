@@ -233,6 +233,7 @@ class WritePathTest {
                     .withMessageContaining("invariant broken: poison");
             assertThat(node.engine.refusal())
                     .hasValueSatisfying(why -> assertThat(why).contains("invariant broken: poison"));
+            assertThat(node.supervisor.whyStopped()).isPresent();
             assertThat(node.engine.submit(new TestTap().like("p2", "u1"))).isEqualTo(Accepted.NOT_WRITABLE);
             assertThat(node.engine.reads().columns(Subject.post("p1")).count()).isEqualTo(3);
         }

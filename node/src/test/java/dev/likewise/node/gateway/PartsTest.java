@@ -9,6 +9,7 @@ import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.crdt.UserRange;
 import dev.likewise.node.config.GatewayConfig;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.SubjectPart;
 import dev.likewise.replication.wire.CellFrames;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class PartsTest {
 
     @Test
     void aReplyThatWasOvertakenDoesNotHideANewerPart() throws Exception {
-        try (Cells cells = new Cells(GatewayConfig.of("us"), 1)) {
+        try (Cells cells = new Cells(GatewayConfig.of("us"), 1, new Supervisor())) {
             Parts parts = new Parts(cells, 1_000);
             CellLink link = new CellLink("http://127.0.0.1:1", 1_000, cells);
             CellLink other = new CellLink("http://127.0.0.1:2", 1_000, cells);

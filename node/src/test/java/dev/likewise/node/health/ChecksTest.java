@@ -1,6 +1,7 @@
 package dev.likewise.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.likewise.crdt.Member;
 import dev.likewise.crdt.MemberTable;
@@ -14,6 +15,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.health.HealthWatch.Facts;
 import dev.likewise.node.health.Note.Machine;
 import dev.likewise.node.health.Readings.Reading;
+import dev.likewise.node.work.Supervisor;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -34,7 +36,8 @@ class ChecksTest {
     private static final NodeConfig CONFIG = NodeConfig.of("test", "us", "us-1", Path.of("/srv/my likes"));
 
     private final Readings readings = new Readings();
-    private final OwnChecks checks = new OwnChecks(CONFIG, machine(US), readings);
+    private final Supervisor supervisor = new Supervisor();
+    private final OwnChecks checks = new OwnChecks(CONFIG, machine(US), readings, supervisor);
 
     private static Machine machine(ReplicaId replica) {
         return new Machine(replica.fullName(), "url", "--admin url", new Step("where", "start " + replica.node()));
@@ -52,7 +55,19 @@ class ChecksTest {
         RegionStatus region = new RegionStatus("region", List.of());
         Optional<String> none = Optional.empty();
         return checks.judge(
-                new Facts(US, members(members), List.of(), region, notReady, List.of(), List.of(), none, none, none),
+                new Facts(
+                        US,
+                        members(members),
+                        List.of(),
+                        region,
+                        notReady,
+                        List.of(),
+                        List.of(),
+                        none,
+                        none,
+                        none,
+                        List.of(),
+                        List.of()),
                 Instant.EPOCH);
     }
 
@@ -95,6 +110,21 @@ class ChecksTest {
         assertThat(own(Optional.empty(), US)).singleElement().satisfies(trouble -> {
             assertThat(trouble.summary()).contains(words);
         });
+    }
+
+    @Test
+    void failedAndStoppedWorkersAreReportedWithNameAndCause() {
+        readings.add(0, List.of());
+        supervisor.runGuarded("erasure", () -> {
+            throw new OutOfMemoryError("Java heap space");
+        });
+        supervisor.stopped("sync", new StackOverflowError("deep"));
+
+        assertThat(own(Optional.empty(), US))
+                .extracting(Trouble::summary, Trouble::detail)
+                .containsExactly(
+                        tuple("worker sync of us/us-1 has stopped", "StackOverflowError: deep"),
+                        tuple("worker erasure of us/us-1 has failed", "OutOfMemoryError: Java heap space"));
     }
 
     @Test

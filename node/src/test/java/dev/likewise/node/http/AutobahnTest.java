@@ -19,6 +19,7 @@ import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.WebSocket;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -99,7 +100,7 @@ class AutobahnTest {
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (EventLoops loops = new EventLoops(1);
+        try (EventLoops loops = new EventLoops(1, new Supervisor());
                 HttpServer server = new HttpServer(
                         loops,
                         free,

@@ -5,6 +5,7 @@ import dev.likewise.node.http.Observed.Scraper;
 import dev.likewise.node.http.server.Dispatcher.RequestObserver;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.work.Supervisor;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
@@ -24,7 +25,7 @@ final class FakeMetrics implements Scraper, HotPosts, RequestObserver {
     }
 
     Observed observed() {
-        return new Observed(counters, this, this, this);
+        return new Observed(counters, this, this, this, new Supervisor());
     }
 
     @Override

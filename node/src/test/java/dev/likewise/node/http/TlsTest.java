@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.Tls;
 import dev.likewise.node.security.TlsFiles;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
@@ -368,7 +369,7 @@ class TlsTest {
 
     private void cannotBeOpened(String setting, String why, Change change) throws IOException {
         change.make();
-        assertThatThrownBy(() -> Tls.open(files))
+        assertThatThrownBy(() -> Tls.open(files, new Supervisor()))
                 .hasMessageStartingWith(setting + directory)
                 .hasMessageContaining(why)
                 .hasMessageContaining("(expected: ")

@@ -16,6 +16,10 @@ import dev.likewise.testkit.Slow;
 import io.netty.util.LeakPresenceDetector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +28,11 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -184,6 +190,54 @@ class GossipTlsTest {
     }
 
     @Test
+    void expiredCertificateIsReportedAsExpiredOnBothSides() {
+        TestNode there = startEu();
+        TestNode here = start(
+                "us/us-1/b", Optional.of(files("us", authority.issueExpired("spiffe://test/us"), ours)), there.address);
+
+        awaitRefusal(there, "the other side's certificate has expired");
+        awaitRefusal(here, "this node's certificate expired at", "gossip-tls-cert-file");
+    }
+
+    @Test
+    void peerThatGivesUpItsHandshakeIsReportedAsATimeout() throws Exception {
+        TestNode there = startEu();
+        SSLEngine client = context(us).createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer sent = ByteBuffer.allocate(1 << 16);
+        client.wrap(ByteBuffer.allocate(0), sent);
+        // It has not seen the server's response, so it has no keys for the alerts.
+        client.closeOutbound();
+        while (!client.isOutboundDone()) {
+            client.wrap(ByteBuffer.allocate(0), sent);
+        }
+
+        try (RawPeer peer = new RawPeer(there)) {
+            peer.write(Arrays.copyOf(sent.array(), sent.position()));
+            awaitRefusal(there, "aborted the TLS handshake", "timeout");
+        }
+        assertThat(there.notes).noneMatch(note -> note.detail().contains("certificate"));
+    }
+
+    @Test
+    void resetAndTimeoutOfAHandshakeAreFailedDialsAndNoRefusals() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + server.getLocalPort();
+            TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), address);
+            try (Socket first = server.accept()) {
+                assertThat(first.getInputStream().read()).isPositive();
+                first.setSoLinger(true, 0);
+            }
+
+            await().untilAsserted(() -> assertThat(here.failedDials)
+                    .contains(
+                            address + " connection reset by peer",
+                            address + " the TLS handshake timed out after 1000 ms"));
+            assertThat(here.notes).isEmpty();
+        }
+    }
+
+    @Test
     void whoIsDialledMustBeCertifiedToo() {
         TestNode there = start("eu/eu-1/a", Optional.of(files("eu", eu, ours)));
         TestNode here = start("us/us-1/b", Optional.of(files("us", usOfAStranger, strange)), there.address);
@@ -299,7 +353,7 @@ class GossipTlsTest {
             assertThat(one.socket.getInputStream().read()).isEqualTo(-1);
             assertThat(two.socket.getInputStream().read()).isEqualTo(-1);
         }
-        awaitRefusal(there, "no TLS handshake within");
+        awaitRefusal(there, "the TLS handshake timed out after");
         TestNode here = start("us/us-1/b", Optional.of(files("us", us, ours)), there.address);
         await().until(() -> here.isUpTo(there));
     }
@@ -360,7 +414,7 @@ class GossipTlsTest {
     }
 
     private static SSLSocket dial(TestNode node, SSLContext context) throws IOException {
-        var address = Addresses.resolve(node.address);
+        var address = node.socketAddress();
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(address.getAddress(), address.getPort());
         socket.setSoTimeout(10_000);
         return socket;

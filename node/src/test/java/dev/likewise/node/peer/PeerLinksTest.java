@@ -136,7 +136,7 @@ class PeerLinksTest {
         PeerSettings any = TestNode.settings();
         try {
             return new PeerSettings(
-                    Addresses.resolve(node.address),
+                    node.socketAddress(),
                     any.tls(),
                     any.frameBytesMax(),
                     any.writeBytesMax(),
@@ -164,7 +164,7 @@ class PeerLinksTest {
                     .anyMatch(peer ->
                             peer.address().equals("nonsense") && peer.reason().contains("expected: host:port"))
                     .anyMatch(peer -> peer.address().startsWith("no-such-host")
-                            && peer.reason().startsWith("no such host"))
+                            && peer.reason().startsWith("DNS lookup failed: no-such-host.invalid"))
                     .allMatch(peer -> peer.state().equals("down")));
             assertThat(us.failedDials).contains(gone.address + " connection refused");
         }

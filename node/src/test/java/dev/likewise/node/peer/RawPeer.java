@@ -19,7 +19,7 @@ final class RawPeer implements AutoCloseable {
     private final DataOutputStream out;
 
     RawPeer(TestNode node) throws IOException {
-        int port = Addresses.resolve(node.address).getPort();
+        int port = node.socketAddress().getPort();
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(PATIENCE_MILLIS);
         in = new DataInputStream(socket.getInputStream());

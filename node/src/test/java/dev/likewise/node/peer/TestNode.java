@@ -10,6 +10,7 @@ import dev.likewise.crdt.VersionVector;
 import dev.likewise.node.api.NodeView.PeerStatus;
 import dev.likewise.node.peer.PeerLinks.LocalNode;
 import dev.likewise.node.peer.PeerSettings.GossipTlsFiles;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.driver.Effects;
 import dev.likewise.replication.link.Gossip;
 import dev.likewise.replication.link.GossipSettings;
@@ -79,7 +80,8 @@ final class TestNode implements AutoCloseable, ShardInbox {
                                 self,
                                 gossip.placement().shards(),
                                 new FakeHost(() -> views))),
-                this);
+                this,
+                new Supervisor());
         try {
             this.address = Addresses.text(links.start());
         } catch (IOException e) {
@@ -125,6 +127,11 @@ final class TestNode implements AutoCloseable, ShardInbox {
         InetSocketAddress any = new InetSocketAddress(at, 0);
         return new PeerSettings(
                 any, tls, FRAME_BYTES_MAX, WRITE_BYTES_MAX, inboxBytesMax, acceptedMax, 1_000, 2_000, 10, 500_000, 42);
+    }
+
+    InetSocketAddress socketAddress() {
+        InetSocketAddress parsed = Addresses.parse(address);
+        return new InetSocketAddress(parsed.getHostString(), parsed.getPort());
     }
 
     static Now now() {

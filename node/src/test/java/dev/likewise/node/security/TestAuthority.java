@@ -43,6 +43,11 @@ public final class TestAuthority {
         return issue(valid(9, 1), uris);
     }
 
+    /** As {@link #issue}, also for 127.0.0.1, but the certificate expired yesterday. */
+    public Issued issueExpired(String... uris) {
+        return issue(valid(2, -1).addSanIpAddress("127.0.0.1"), uris);
+    }
+
     /** Issues a server certificate for 127.0.0.1. */
     public Issued issueForLoopback() {
         return issue(valid(0, 2).addSanIpAddress("127.0.0.1"));

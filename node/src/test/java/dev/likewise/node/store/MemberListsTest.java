@@ -190,7 +190,8 @@ class MemberListsTest {
                     beforeWrite.run();
                     write(batch);
                 },
-                behind::add);
+                behind::add,
+                new RowDamage());
     }
 
     private BatchWriter batch(int capacity) {

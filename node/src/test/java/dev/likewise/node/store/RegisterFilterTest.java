@@ -1,13 +1,11 @@
 package dev.likewise.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.store.Keys.Family;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,10 +60,10 @@ class RegisterFilterTest {
     }
 
     @Test
-    void deniesNearlyAllAbsentKeysAfterTheScanInTheBackground() {
-        filter.fill();
+    void deniesNearlyAllAbsentKeysAfterTheScan() {
+        filter.scanRest();
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> needlessLookups() < ROWS / 500);
+        assertThat(needlessLookups()).isLessThan(ROWS / 500);
         assertThat(STORED).allMatch(filter::mayHold);
     }
 

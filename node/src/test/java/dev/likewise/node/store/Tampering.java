@@ -14,11 +14,13 @@ import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
 
 /** Changes the store of a node that does not run, row by row, as a bug or a bad disk would: nothing else follows. */
@@ -111,15 +113,35 @@ public final class Tampering implements AutoCloseable {
 
     /** Flips the bit that says whether a register is present, in the row as it is on the disk. */
     public static void garbleEdge(Path dir, int shard, RegisterKey key) {
-        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL)) {
-            byte[] row =
-                    Keys.register(new ByteWriter(Keys.CAPACITY), shard, key).toBytes();
-            byte[] value = database.get(Family.EDGES, row);
-            // Time, a number below 128, flags.
+        // Time, a number below 128, flags.
+        rewrite(dir, Family.EDGES, Keys.register(Keys.buffer(), shard, key), value -> {
             value[Long.BYTES + 1] ^= 1;
+            return value;
+        });
+    }
+
+    /** Truncates a column of a subject. */
+    public static void garbleColumn(Path dir, int shard, Subject subject) {
+        rewrite(dir, Family.COLUMNS, Keys.subject(Keys.buffer(), shard, subject), value -> new byte[0]);
+    }
+
+    /** Replaces the content of the first log record of a shard, and keeps its chain. */
+    public static void garbleRecord(Path dir, int shard) {
+        rewrite(dir, Family.LOG, Keys.shard(Keys.buffer(), shard), value -> {
+            Arrays.fill(value, Long.BYTES, value.length, (byte) -1);
+            return value;
+        });
+    }
+
+    /** Changes the first row with a prefix. */
+    private static void rewrite(Path dir, Family family, ByteWriter prefix, UnaryOperator<byte[]> change) {
+        try (Database database = new DataDirectory(dir).open(StoreFiles.SMALL)) {
             BatchWriter batch = new BatchWriter(database::familyNumber, Keys.CAPACITY);
-            batch.key().raw(row);
-            batch.put(Family.EDGES, value);
+            database.scan(family, prefix.toBytes(), Keys.after(prefix.toBytes()), true, (row, value) -> {
+                batch.key().raw(row);
+                batch.put(family, change.apply(value));
+                return false;
+            });
             database.write(batch.toBytes());
             database.sync();
         } catch (RocksDBException e) {

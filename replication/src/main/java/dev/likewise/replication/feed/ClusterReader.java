@@ -11,10 +11,14 @@ import dev.likewise.replication.feed.ClusterPosition.Mark;
 import dev.likewise.replication.replica.ShardView;
 import dev.likewise.replication.store.ShardMoment;
 import dev.likewise.replication.store.ShardReader;
+import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.store.UnreadableRow;
+import dev.likewise.replication.store.UnreadableRowException;
 import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +52,7 @@ public final class ClusterReader {
     private final MemberTable members;
     private final List<ShardReader> shards;
     private final List<ShardView> durable;
+    private final Set<UnreadableRow> skipped = new HashSet<>();
 
     /** The retired replicas whose columns all shards have derived. */
     private final SortedSet<ReplicaId> retired;
@@ -59,7 +64,7 @@ public final class ClusterReader {
     public ClusterReader(ReplicaId self, MemberTable members, List<ShardReader> shards, List<ShardView> durable) {
         this.self = self;
         this.members = members;
-        this.shards = List.copyOf(shards);
+        this.shards = shards.stream().map(shard -> shard.skipping(skipped::add)).toList();
         this.durable = List.copyOf(durable);
         retired = new TreeSet<>(members.retired());
         retired.remove(self);
@@ -101,8 +106,21 @@ public final class ClusterReader {
     public static final class GoneException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final transient Optional<StoredRecord> unreadable;
+
         GoneException(String why) {
             super(why, null, false, false);
+            this.unreadable = Optional.empty();
+        }
+
+        GoneException(StoredRecord unreadable, int shard) {
+            super("record " + unreadable.seq() + " of shard " + shard + " is damaged at this node", null, false, false);
+            this.unreadable = Optional.of(unreadable);
+        }
+
+        /** The record that cannot be decoded, if that is the reason. */
+        public Optional<StoredRecord> unreadable() {
+            return unreadable;
         }
     }
 
@@ -246,7 +264,13 @@ public final class ClusterReader {
             return false;
         }
         int shard = write.place().shard();
-        StoredRegister now = shards.get(shard).registers(List.of(write.key())).get(0);
+        StoredRegister now;
+        try {
+            now = shards.get(shard).register(write.key());
+        } catch (UnreadableRowException e) {
+            // The record is the best that this node still knows of the register.
+            return false;
+        }
         Register winner = now.register();
         return winner.isNever()
                 || (winner.isTombstone()
@@ -309,6 +333,11 @@ public final class ClusterReader {
             }
         }
         return List.copyOf(subjects);
+    }
+
+    /** The unreadable rows that this reader has left out of its results so far. */
+    public Set<UnreadableRow> skipped() {
+        return Set.copyOf(skipped);
     }
 
     /** Whether a shard merges a snapshot. Its registers are then no state of any log, so they must not be exported. */

@@ -43,7 +43,7 @@ final class ShardLog {
     /**
      * Moves to the next record. Returns false at the end.
      *
-     * @throws GoneException if that record is trimmed
+     * @throws GoneException if that record is trimmed or unreadable. An export has the registers that it wrote
      */
     boolean advance() {
         if (held.isEmpty() && readTo < end) {
@@ -58,7 +58,11 @@ final class ShardLog {
         if (at == null || at.seq() > end) {
             return false;
         }
-        decoded = RecordReader.read(at);
+        try {
+            decoded = RecordReader.read(at);
+        } catch (IllegalArgumentException e) {
+            throw new GoneException(at, shard);
+        }
         return true;
     }
 

@@ -13,6 +13,7 @@ import dev.likewise.replication.store.ShardReader.LogExtent;
 import dev.likewise.replication.store.ShardState;
 import dev.likewise.replication.store.StoredRecord;
 import dev.likewise.replication.store.StoredRegister;
+import dev.likewise.replication.wire.RecordReader.DecodedRecord;
 import dev.likewise.replication.wire.RecordReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import java.util.Set;
  * <p>In two cases it compares an origin's registers, not its records:
  *
  * <ul>
- *   <li>The records are trimmed. For a stamp above the horizon the registers are enough: a later tap still has its
+ *   <li>The records are trimmed or unreadable. For a stamp above the horizon the registers are enough: a later tap still has its
  *       register, because purging it would have raised the horizon.
  *   <li>Another replica's log is longer in the new store. The old store may have a branch of it, and the new store came
  *       from a snapshot and has no record to compare.
@@ -117,12 +118,16 @@ public final class LostTaps {
         LogExtent extent = old.logExtent(origin);
         long first = extent.firstSeq() == 0 ? end.seq() + 1 : extent.firstSeq();
         if (first > after + 1) {
-            byRegister.add(origin);
-            if (seeded.horizon().compareTo(HybridTimestamp.ZERO) > 0) {
-                unjudged.add(new Unjudged(origin, after + 1, first - 1));
-            }
+            compareRegistersInsteadOf(origin, after + 1, first - 1);
         }
         logs.add(new Log(origin, Math.max(after, first - 1), end.seq(), forked && !own));
+    }
+
+    private void compareRegistersInsteadOf(ReplicaId origin, long firstSeq, long lastSeq) {
+        byRegister.add(origin);
+        if (seeded.horizon().compareTo(HybridTimestamp.ZERO) > 0) {
+            unjudged.add(new Unjudged(origin, firstSeq, lastSeq));
+        }
     }
 
     /** Whether the old log has another chain at the new store's position. False if that record is trimmed. */
@@ -206,7 +211,14 @@ public final class LostTaps {
     }
 
     private List<Tap> standing(StoredRecord record, boolean othersFork) {
-        List<Tap> taps = RecordReader.read(record).taps().stream()
+        DecodedRecord decoded;
+        try {
+            decoded = RecordReader.read(record);
+        } catch (IllegalArgumentException unreadable) {
+            compareRegistersInsteadOf(record.origin(), record.seq(), record.seq());
+            return List.of();
+        }
+        List<Tap> taps = decoded.taps().stream()
                 .map(tap -> new Tap(tap.key(), tap.register()))
                 .toList();
         List<RegisterKey> keys = taps.stream().map(Tap::key).toList();

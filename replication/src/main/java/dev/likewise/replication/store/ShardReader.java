@@ -8,6 +8,7 @@ import dev.likewise.crdt.Subject;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Reads one shard of a store. Thread-safe. Each method may block on the disk, and sees all commits that returned before
@@ -15,6 +16,11 @@ import java.util.function.BiConsumer;
  *
  * <p>Methods throw {@link StoreException} if the disk fails, and {@link IllegalStateException} if the store is closed.
  * A failed call changes nothing.
+ *
+ * <p>A register whose bytes cannot be decoded is treated like one that the disk has lost: the store reports it to the
+ * operator and reads on as if it were missing, so that anti-entropy can restore it from a peer. Only {@link #register}
+ * and {@link #registerInMemory} throw {@link UnreadableRowException} for it. Nothing restores a column or a log record,
+ * so reading an undecodable one throws.
  */
 public interface ShardReader {
     /** The shard's state; {@link ShardState#EMPTY} in a new store. */
@@ -23,9 +29,27 @@ public interface ShardReader {
     /** The registers of some keys, in the order of the keys; {@link StoredRegister#NONE} for those that have none. */
     List<StoredRegister> registers(List<RegisterKey> keys);
 
-    /** Reads one register without blocking. Returns {@code null} if the answer needs the disk. */
-    default StoredRegister registerInMemory(RegisterKey key) {
+    /**
+     * One register for a client, who must not mistake an unreadable register for a missing one.
+     *
+     * @throws UnreadableRowException if the register cannot be decoded
+     */
+    default StoredRegister register(RegisterKey key) {
         return registers(List.of(key)).get(0);
+    }
+
+    /** As {@link #register}, without blocking. Returns {@code null} if the answer needs the disk. */
+    default StoredRegister registerInMemory(RegisterKey key) {
+        return register(key);
+    }
+
+    /**
+     * A view for a scan that must account for what it skips. It also skips subjects with undecodable columns.
+     *
+     * @param skipped called on the reading thread each time that this view, or a moment of it, skips a row
+     */
+    default ShardReader skipping(Consumer<UnreadableRow> skipped) {
+        return this;
     }
 
     /** All columns of one subject; {@link PnVector#EMPTY} if it has none. */

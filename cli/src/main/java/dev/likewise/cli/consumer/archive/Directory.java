@@ -1,5 +1,6 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.node.security.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -43,7 +44,7 @@ record Directory(Path root) implements Target {
     private static void make(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             make(directory.getParent());
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             sync(directory.getParent());
         }
     }

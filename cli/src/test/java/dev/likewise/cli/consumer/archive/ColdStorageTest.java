@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.Main;
 import dev.likewise.cli.client.Who;
+import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.Archive.Commit;
@@ -515,7 +516,7 @@ class ColdStorageTest {
         try (MergedRegisters registers =
                 MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
             new Rebuild(registers).read(place, access(), until, note -> {}, progress -> {});
-            registers.writeTo(lines::add);
+            registers.writeTo(new DumpConverter(lines::add));
         }
         return lines;
     }

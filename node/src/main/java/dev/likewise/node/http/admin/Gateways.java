@@ -51,7 +51,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -188,7 +187,7 @@ public final class Gateways implements CountWatch {
         }
 
         private void repeat(Runnable task, long millis) {
-            timers.add(socket.loop().scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS));
+            timers.add(services.supervisor().repeatOn(socket.loop(), "gateway-links", millis, task));
         }
 
         private void beat() {

@@ -51,7 +51,7 @@ public final class AudienceApi implements AutoCloseable {
         this.settings = settings;
         this.viewsOfUsers = rates.forViews(settings.userPerMinute());
         this.stored = new StoredSketches(backend.taps(), backend.reads(), backend.view(), counters);
-        this.waiting = new WaitingViews(stored, settings, counters, backend.clock());
+        this.waiting = new WaitingViews(stored, settings, counters, backend.clock(), services.supervisor());
     }
 
     /** The routes of the public port. */

@@ -5,16 +5,16 @@ import dev.likewise.node.api.DatedTaps.NotWrittenException;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters.ViewCounters;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,14 +33,11 @@ final class WaitingViews implements AutoCloseable {
     /** About what a post takes beside its id and its slots: the objects of the map and of the sketch. */
     private static final int POST_BYTES = 200;
 
-    private static final long STOP_SECONDS = 10;
-
     private final StoredSketches stored;
     private final AudienceSettings settings;
     private final ViewCounters counters;
     private final Clock clock;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "likewise-views"));
+    private final Worker worker;
 
     // Guarded by this. The oldest post comes first.
     private final Map<String, Fresh> waiting = new LinkedHashMap<>();
@@ -54,7 +51,13 @@ final class WaitingViews implements AutoCloseable {
     /** One person has seen one post. */
     record View(String post, String viewer) {}
 
-    WaitingViews(StoredSketches stored, AudienceSettings settings, ViewCounters counters, Clock clock) {
+    WaitingViews(
+            StoredSketches stored,
+            AudienceSettings settings,
+            ViewCounters counters,
+            Clock clock,
+            Supervisor supervisor) {
+        this.worker = supervisor.worker("views");
         this.stored = stored;
         this.settings = settings;
         this.counters = counters;
@@ -62,8 +65,7 @@ final class WaitingViews implements AutoCloseable {
     }
 
     void start() {
-        long interval = settings.intervalMillis();
-        thread.scheduleWithFixedDelay(this::round, interval, interval, TimeUnit.MILLISECONDS);
+        worker.repeat(Duration.ofMillis(settings.intervalMillis()), this::round);
     }
 
     /**
@@ -100,7 +102,7 @@ final class WaitingViews implements AutoCloseable {
     }
 
     /** Writes all that waits now, and tidies the posts of the round before. One thread at a time; blocks. */
-    void round() {
+    void round() throws InterruptedException {
         try {
             List<String> before = written;
             written = new ArrayList<>();
@@ -117,13 +119,11 @@ final class WaitingViews implements AutoCloseable {
             }
         } catch (NotWrittenException | StoreException e) {
             LOG.debug("Views wait for the next round: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException bug) {
-            // An exception would end the schedule, and the same views would fail again.
-            SafeLog.error(LOG, "Some views cannot be written, and are dropped", bug);
+        } catch (RuntimeException | Error bug) {
+            // The same views would fail again, so they are dropped.
             underWay.forEach(fresh -> counters.dropped().add(fresh.sketch().estimate()));
             done();
+            throw bug;
         }
     }
 
@@ -149,14 +149,8 @@ final class WaitingViews implements AutoCloseable {
         synchronized (this) {
             finishing = true;
         }
-        try {
-            thread.execute(this::round);
-        } catch (RejectedExecutionException e) {
-            // The node has ended already, because its replica starts over.
-            return;
-        }
-        thread.shutdown();
-        thread.awaitTermination(millis, TimeUnit.MILLISECONDS);
+        worker.execute(this::round);
+        worker.finish(Duration.ofMillis(millis));
         if (counters.waitingBytes().get() > 0) {
             LOG.warn("Stopping with views that are not written; they are lost");
         }
@@ -165,12 +159,6 @@ final class WaitingViews implements AutoCloseable {
     /** Stops at once. Views that wait are lost. */
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            // The store closes after this, so the thread must have left it.
-            thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 }

@@ -8,9 +8,12 @@ import dev.likewise.node.http.server.BoundedThreads;
 import dev.likewise.node.http.server.Dispatcher.Gate;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.WatchedFiles;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +32,9 @@ public final class Auth implements AutoCloseable {
     private final Optional<Gate> adminGate;
     private final List<WatchedFiles<?>> files = new ArrayList<>();
     private final Optional<BoundedThreads> pool;
-    private final WatchedFiles.Poller watch;
+    private final Worker watch;
 
-    private Auth(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
+    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Supervisor supervisor) throws IOException {
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
         if (settings.visitors().filter(Visitors::makesKey).isPresent()) {
             VisitorTokens.makeKeyFile(settings.visitors().get().keyFile());
@@ -50,13 +53,15 @@ public final class Auth implements AutoCloseable {
         }
         // Threads start last, so that no exception leaves one running.
         pool = cache.map(used -> new BoundedThreads(
-                "likewise-auth",
+                supervisor,
+                "auth",
                 settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
                 settings.jwt().map(JwtSettings::queueMax).orElse(VISITOR_QUEUE_MAX)));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
-        watch = new WatchedFiles.Poller("likewise-auth-files", POLL_MILLIS, files);
+        watch = supervisor.worker("auth-files");
+        files.forEach(file -> watch.repeat(Duration.ofMillis(POLL_MILLIS), file::look));
     }
 
     /**
@@ -65,8 +70,9 @@ public final class Auth implements AutoCloseable {
      * @param clock the time of day, for the validity of tokens
      * @throws IOException if a file cannot be used; nothing is left running then
      */
-    public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters) throws IOException {
-        return new Auth(settings, clock, counters);
+    public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters, Supervisor supervisor)
+            throws IOException {
+        return new Auth(settings, clock, counters, supervisor);
     }
 
     /**
@@ -112,7 +118,7 @@ public final class Auth implements AutoCloseable {
 
     @Override
     public void close() {
-        watch.close();
+        watch.cancel();
         pool.ifPresent(BoundedThreads::close);
     }
 }

@@ -13,6 +13,7 @@ import dev.likewise.node.http.auth.TokenVerifier.RejectedToken;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.security.PrivateFiles;
 import dev.likewise.replication.wire.Chain;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -92,7 +93,8 @@ public final class VisitorTokens {
             return;
         }
         try {
-            Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
+            Path directory =
+                    PrivateFiles.createDirectories(file.toAbsolutePath().getParent());
             Path unfinished = Files.createTempFile(directory, "visitor", ".new");
             Files.writeString(unfinished, random(KEY_BYTES) + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);

@@ -48,7 +48,7 @@ public final class CommentsApi implements AutoCloseable {
 
     public CommentsApi(HttpBackend.Core backend, Services services, RateLimits rates, CommentSettings settings) {
         this.services = services;
-        this.rankings = new Rankings(services.reader(), backend.reads());
+        this.rankings = new Rankings(services.reader(), backend.reads(), services.supervisor());
         this.pages = new PageRoutes(services, rankings);
         this.writes = new WriteRoutes(services, backend.receipts(), rates, settings.editMillis());
         this.moderation = new ModerationRoutes(services, rates);

@@ -16,6 +16,7 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.PresentMember;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +49,19 @@ final class Discussion {
             return Comment.in(register).map(comment -> new Row(key, comment));
         }
 
-        static Row of(Subject subject, PresentMember stored) {
-            return of(new RegisterKey(subject, stored.member()), stored.register())
-                    .orElseThrow();
+        /** A row of a page or a ranking; empty if it is malformed, so that the other rows are still shown. */
+        static Optional<Row> of(LikeReader reader, Subject subject, PresentMember stored) {
+            RegisterKey key = new RegisterKey(subject, stored.member());
+            return reader.commentIn(key, stored.register()).map(comment -> new Row(key, comment));
+        }
+
+        /** Reads a row; empty if it is absent or unreadable. */
+        static Optional<Row> at(LikeReader reader, RegisterKey key) {
+            try {
+                return reader.commentIn(key, reader.register(key)).map(comment -> new Row(key, comment));
+            } catch (UnreadableRowException reported) {
+                return Optional.empty();
+            }
         }
 
         String id() {
@@ -178,7 +189,7 @@ final class Discussion {
     }
 
     private Optional<Row> at(RegisterKey key) {
-        return Row.of(key, reader.register(key));
+        return Row.at(reader, key);
     }
 
     /** A comment or a reply under this post, whoever may see it. */
@@ -267,14 +278,14 @@ final class Discussion {
             List<PresentMember> read =
                     newestFirst ? reader.membersBefore(subject, last, piece) : reader.members(subject, last, piece);
             for (PresentMember stored : read) {
-                Row row = Row.of(subject, stored);
-                if (!skipped.test(row.id()) && shows(row)) {
+                Optional<Row> row = Row.of(reader, subject, stored);
+                if (row.isPresent() && !skipped.test(stored.member()) && shows(row.get())) {
                     if (rows.size() == limit) {
                         return new Page(rows, Optional.of(last));
                     }
-                    rows.add(row);
+                    rows.add(row.get());
                 }
-                last = row.id();
+                last = stored.member();
             }
             if (read.size() < piece) {
                 return new Page(rows, Optional.empty());

@@ -10,9 +10,11 @@ import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.http.comments.Discussion.Row;
 import dev.likewise.node.http.likes.LikeReader;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoreException;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,17 +98,17 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     /** The lists whose scan has not ended. */
     private final Set<Ranking> scanning = ConcurrentHashMap.newKeySet();
 
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-ranking"));
+    private final Worker worker;
 
-    Rankings(LikeReader reader, Reads reads) {
+    Rankings(LikeReader reader, Reads reads, Supervisor supervisor) {
+        this.worker = supervisor.worker("rankings");
         this.reader = reader;
         this.reads = reads;
     }
 
     /** Begins to refresh the lists. */
     void start() {
-        thread.scheduleWithFixedDelay(this::tryToRefresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        worker.repeat(Duration.ofMillis(REFRESH_MILLIS), this::tryToRefresh);
     }
 
     /** The best comments of a post, best first. The first call for a post ranks its newest comments, and blocks. */
@@ -146,7 +146,8 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
     private boolean hasReplied(String user, String id) {
         Subject replies = Subject.replies(id);
         return reads.members(replies, "", REPLIES_SEARCHED).stream()
-                .map(stored -> Row.of(replies, stored).comment())
+                .flatMap(stored -> Row.of(reader, replies, stored).stream())
+                .map(Row::comment)
                 .anyMatch(reply ->
                         reply.status() == Status.VISIBLE && reply.author().equals(user));
     }
@@ -185,10 +186,10 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         } catch (StoreException | IllegalStateException e) {
             LOG.debug("The rankings are made again when the store works: {}", e.getMessage());
             posts.invalidateAll();
-        } catch (RuntimeException bug) {
-            // An exception would end the schedule.
-            SafeLog.error(LOG, "Ranking comments failed", bug);
+        } catch (RuntimeException | Error bug) {
+            // The lists have missed the changes of this refresh.
             posts.invalidateAll();
+            throw bug;
         }
     }
 
@@ -198,7 +199,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         for (String id : List.copyOf(changed)) {
             changed.remove(id);
             reader.keyOfTopComment(id)
-                    .flatMap(key -> Row.of(key, reader.register(key)))
+                    .flatMap(key -> Row.at(reader, key))
                     .ifPresent(row -> rows.computeIfAbsent(row.key().subject().id(), post -> new ArrayList<>())
                             .add(row));
         }
@@ -220,13 +221,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            // The store closes after this call.
-            thread.awaitTermination(10, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 
     /** The list of one post. */
@@ -264,7 +259,9 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
         synchronized void scan(int limit) {
             Subject subject = Subject.comments(post);
             List<PresentMember> read = reads.membersBefore(subject, scannedTo, limit);
-            take(read.stream().map(stored -> Row.of(subject, stored)).toList());
+            take(read.stream()
+                    .flatMap(stored -> Row.of(reader, subject, stored).stream())
+                    .toList());
             scannedTo = read.size() < limit ? "" : read.get(limit - 1).member();
             scannedAt = System.nanoTime();
             if (scannedTo.isEmpty()
@@ -284,7 +281,7 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
             Set<String> ids = rows.stream().map(Row::id).collect(Collectors.toSet());
             List<Entry> all = Stream.concat(
                             best.stream().filter(entry -> !ids.contains(entry.id())),
-                            rows.stream().flatMap(row -> entry(row, author).stream()))
+                            rows.stream().flatMap(row -> readableEntry(row, author).stream()))
                     .sorted(Entry.BEST_FIRST)
                     .toList();
             overflowed |= all.size() > BEST;
@@ -296,6 +293,15 @@ final class Rankings implements Reads.CountWatch, AutoCloseable {
             }
             // The cache weighs a list only when it is put.
             posts.asMap().replace(post, this, this);
+        }
+
+        /** A comment with an unreadable count stays unranked. The store has reported it. */
+        private Optional<Entry> readableEntry(Row row, Optional<String> author) {
+            try {
+                return entry(row, author);
+            } catch (UnreadableRowException reported) {
+                return Optional.empty();
+            }
         }
 
         /** Reads the columns from the store, because a scan would push all other counts out of memory. */

@@ -118,10 +118,13 @@ final class ChangeStream implements StreamedBody {
             loop().execute(() -> end(e));
         } catch (RuntimeException e) {
             loop().execute(() -> failed(e));
+        } catch (Error e) {
+            loop().execute(() -> failed(e));
+            throw e;
         }
     }
 
-    private void failed(RuntimeException cause) {
+    private void failed(Throwable cause) {
         reading = false;
         if (++failedReads >= FAILED_READS_MAX) {
             LOG.warn("ending a stream of changes after {} failed reads", failedReads, cause);

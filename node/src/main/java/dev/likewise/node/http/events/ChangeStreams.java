@@ -4,13 +4,12 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.LoopMembers;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -18,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * new changes, so streams add no work to a tap.
  */
 public final class ChangeStreams implements AutoCloseable {
-    private static final long POLL_MILLIS = 100;
-    private static final long BEAT_MILLIS = 15_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration BEAT_INTERVAL = Duration.ofSeconds(15);
     private static final int RETRY_SECONDS = 5;
     private static final int READ_THREADS = 2;
 
@@ -28,27 +27,25 @@ public final class ChangeStreams implements AutoCloseable {
 
     private final Map<ScheduledExecutorService, Followers> loops = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService ticker =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-events"));
+    private final Worker ticker;
 
     /**
      * A read waits for the next sync, so streams on the shared read threads would delay all other reads. Each stream has
      * at most one read in the queue.
      */
-    private final ExecutorService readers =
-            Executors.newFixedThreadPool(READ_THREADS, task -> new Thread(task, "likewise-changes-read"));
+    private final Worker readers;
 
     /** Call {@link #start} next. */
-    public ChangeStreams(int followersMax) {
+    public ChangeStreams(int followersMax, Supervisor supervisor) {
+        this.ticker = supervisor.worker("change-streams");
+        this.readers = supervisor.worker("change-stream-reads", READ_THREADS);
         this.followersMax = followersMax;
     }
 
     /** Starts the polls and heartbeats. */
     public void start() {
-        ticker.scheduleWithFixedDelay(
-                () -> loops.values().forEach(at -> at.polls.forAll()), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        ticker.scheduleWithFixedDelay(
-                () -> loops.values().forEach(at -> at.beats.forAll()), BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
+        ticker.repeat(POLL_INTERVAL, () -> loops.values().forEach(at -> at.polls.forAll()));
+        ticker.repeat(BEAT_INTERVAL, () -> loops.values().forEach(at -> at.beats.forAll()));
     }
 
     /** The followers on one event loop. */
@@ -78,12 +75,8 @@ public final class ChangeStreams implements AutoCloseable {
     }
 
     /** Runs a blocking read, unless the node is stopping. */
-    void read(Runnable task) {
-        try {
-            readers.execute(task);
-        } catch (RejectedExecutionException stopping) {
-            // The server closes the stream.
-        }
+    void read(Worker.Job task) {
+        readers.execute(task);
     }
 
     /**
@@ -112,7 +105,7 @@ public final class ChangeStreams implements AutoCloseable {
 
     @Override
     public void close() {
-        ticker.shutdownNow();
-        readers.shutdownNow();
+        ticker.cancel();
+        readers.cancel();
     }
 }

@@ -27,6 +27,7 @@ import dev.likewise.replication.feed.ClusterReader;
 import dev.likewise.replication.feed.ClusterReader.GoneException;
 import dev.likewise.replication.feed.ClusterReader.Place;
 import dev.likewise.replication.store.ShardMoment.KeyedRegister;
+import dev.likewise.replication.store.UnreadableRowException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -95,6 +96,7 @@ public final class ClusterRoutes {
         try {
             return unsynced ? log.readClusterUnsynced(reading) : log.readCluster(reading);
         } catch (GoneException e) {
+            e.unreadable().ifPresent(services.supervisor().unreadableRows()::addLogRecord);
             throw FeedQuery.gone(e.getMessage());
         }
     }
@@ -199,7 +201,11 @@ public final class ClusterRoutes {
         }
         ExportPlace from = after.orElseGet(() -> new ExportPlace(reader.end(), 0, Optional.empty()));
         reader.requireAllUpTo(from.changes());
-        return of == Of.COUNTS ? exportCounts(reader, from, limit) : exportRegisters(reader, of, from, limit);
+        Response page = of == Of.COUNTS ? exportCounts(reader, from, limit) : exportRegisters(reader, of, from, limit);
+        long skipped = reader.skipped().stream()
+                .filter(row -> row.subject().map(of::has).orElse(true))
+                .count();
+        return skipped == 0 ? page : page.with(FeedQuery.UNREADABLE, Long.toString(skipped));
     }
 
     private Response exportCounts(ClusterReader reader, ExportPlace from, int limit) {
@@ -253,7 +259,11 @@ public final class ClusterRoutes {
                         key.subject().id(),
                         post -> services.reader().author(post).orElse(""))
                 : "";
-        return Change.of(id, shard, key, register, author);
+        Change change = Change.of(id, shard, key, register, author);
+        if (!change.isWellFormed()) {
+            services.supervisor().unreadableRows().addMalformed(key);
+        }
+        return change;
     }
 
     /** The counts of the posts among these subjects. They come from the store, which has no values of the count lane. */
@@ -261,7 +271,11 @@ public final class ClusterRoutes {
         JsonBytes json = new JsonBytes(64 * subjects.size());
         for (Subject subject : subjects) {
             if (Of.COUNTS.has(subject)) {
-                FeedQuery.count(json, subject.id(), services.reader().storedCount(subject));
+                try {
+                    FeedQuery.count(json, subject.id(), services.reader().storedCount(subject));
+                } catch (UnreadableRowException e) {
+                    // The store has reported it. The consumer keeps the last count of this post, and gets the others.
+                }
             }
         }
         return json.toBytes();

@@ -44,6 +44,7 @@ public record FeedQuery(Of of, int limit, Optional<String> after, Optional<Strin
     public static final String BEHIND = "Likewise-Behind-Cursor";
     public static final String REPLICAS = "Likewise-Replicas";
     public static final String MISSING = "Likewise-Missing-Cells";
+    public static final String UNREADABLE = "Likewise-Unreadable-Rows";
 
     private static final int LIMIT_MAX = 5_000;
 

@@ -8,6 +8,7 @@ import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +21,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,11 +57,7 @@ public final class Filter implements AutoCloseable {
     private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
 
     /** Its threads start with the first call. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "likewise-filter");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads;
 
     /** Both are {@code null} without {@code filter-url}. */
     private final HttpClient client;
@@ -69,7 +65,9 @@ public final class Filter implements AutoCloseable {
     private final HttpRequest.Builder template;
 
     /** @throws IOException if the file with the token cannot be used */
-    public Filter(CommentSettings settings, ReasonCounters<FilterOutcome> counters) throws IOException {
+    public Filter(CommentSettings settings, ReasonCounters<FilterOutcome> counters, Supervisor supervisor)
+            throws IOException {
+        this.threads = supervisor.elasticPool("filter-hook");
         this.settings = settings;
         this.counters = counters;
         if (settings.filterUrl().isEmpty()) {

@@ -2,6 +2,7 @@ package dev.likewise.node.http.likes;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
@@ -15,6 +16,7 @@ import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.CacheCounters;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ReadPool;
+import dev.likewise.node.work.UnreadableRows;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import dev.likewise.replication.store.StoredRegister;
@@ -48,6 +50,7 @@ public final class LikeReader {
 
     private final Reads reads;
     private final ReadPool pool;
+    private final UnreadableRows unreadable;
     private final CacheCounters sampleCounters;
     private final Cache<Subject, Sample> samples;
     private final boolean mayBlock;
@@ -66,11 +69,12 @@ public final class LikeReader {
         }
     }
 
-    LikeReader(Reads reads, ReadPool pool, CacheCounters sampleCounters) {
+    LikeReader(Reads reads, ReadPool pool, CacheCounters sampleCounters, UnreadableRows unreadable) {
         this(
                 reads,
                 pool,
                 sampleCounters,
+                unreadable,
                 Caffeine.newBuilder()
                         .maximumSize(SAMPLES_MAX)
                         .expireAfterWrite(SAMPLE_AGE_MAX)
@@ -83,14 +87,16 @@ public final class LikeReader {
             Reads reads,
             ReadPool pool,
             CacheCounters sampleCounters,
+            UnreadableRows unreadable,
             Cache<Subject, Sample> samples,
             boolean mayBlock) {
         this.reads = reads;
         this.pool = pool;
         this.sampleCounters = sampleCounters;
+        this.unreadable = unreadable;
         this.samples = samples;
         this.mayBlock = mayBlock;
-        this.memory = mayBlock ? new LikeReader(reads, pool, sampleCounters, samples, false) : this;
+        this.memory = mayBlock ? new LikeReader(reads, pool, sampleCounters, unreadable, samples, false) : this;
     }
 
     /**
@@ -233,6 +239,16 @@ public final class LikeReader {
         return namedAuthors(post).stream()
                 .max(Comparator.comparing(named -> named.register().stamp()))
                 .map(PresentMember::member);
+    }
+
+    /** The comment in a register; empty if the register is absent, or if it is malformed, which is reported. */
+    public Optional<Comment> commentIn(RegisterKey key, Register register) {
+        try {
+            return Comment.in(register);
+        } catch (IllegalArgumentException e) {
+            unreadable.addMalformed(key);
+            return Optional.empty();
+        }
     }
 
     /** A count from the store only, for a subject that must not push others out of memory. Blocks. */

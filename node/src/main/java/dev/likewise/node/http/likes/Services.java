@@ -10,6 +10,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.function.Supplier;
@@ -33,7 +34,8 @@ public record Services(
         Clock clock,
         RegisterWriter writer,
         Reactions reactions,
-        Filter filter) {
+        Filter filter,
+        Supervisor supervisor) {
     /**
      * The services of a node or a gateway. The caller must close their filter.
      *
@@ -47,9 +49,10 @@ public record Services(
             CommentSettings comments)
             throws IOException {
         HttpCounters counters = backend.observed().counters();
-        LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
+        Supervisor supervisor = backend.observed().supervisor();
+        LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples(), supervisor.unreadableRows());
         Reactions reactions = new Reactions(comments.reactionNames());
-        Filter filter = new Filter(comments, counters.filter());
+        Filter filter = new Filter(comments, counters.filter(), supervisor);
         TapService taps = new TapService(backend, reader, pool, reactions, filter);
         return new Services(
                 taps,
@@ -63,7 +66,8 @@ public record Services(
                 backend.clock(),
                 new RegisterWriter(taps),
                 reactions,
-                filter);
+                filter,
+                supervisor);
     }
 
     /** Makes a response on a read thread, and sends it. */

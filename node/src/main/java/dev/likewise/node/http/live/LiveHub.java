@@ -12,8 +12,9 @@ import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.http.server.LoopMembers;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,8 +28,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -86,8 +85,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private final AtomicBoolean atOnceScheduled = new AtomicBoolean();
     private final long tickNanos;
     private final AtomicInteger watched = new AtomicInteger();
-    private final ScheduledExecutorService ticker =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "likewise-live"));
+    private final Worker ticker;
 
     /** A change of a user's like, for one of that user's sockets. */
     private record OwnLike(LiveSocket socket, LiveTopic topic, boolean liked) {}
@@ -95,6 +93,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Call {@link #start} next. */
     public LiveHub(Services services, LiveSettings settings) {
         this.services = services;
+        this.ticker = services.supervisor().worker("live");
         this.settings = settings;
         this.counters = services.counters().live();
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.tickMillis());
@@ -108,9 +107,8 @@ public final class LiveHub implements CountWatch, AutoCloseable {
         repeat(this::beat, settings.beatMillis());
     }
 
-    private void repeat(Runnable task, long millis) {
-        long micros = TimeUnit.MILLISECONDS.toMicros(millis) / slots;
-        ticker.scheduleWithFixedDelay(task, micros, micros, TimeUnit.MICROSECONDS);
+    private void repeat(Worker.Job job, long millis) {
+        ticker.repeat(Duration.ofMillis(millis).dividedBy(slots), job);
     }
 
     @Override
@@ -141,11 +139,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
 
     private void scheduleAtOnce() {
         if (!atOnceScheduled.get() && atOnceScheduled.compareAndSet(false, true)) {
-            try {
-                ticker.execute(this::pushAtOnce);
-            } catch (RejectedExecutionException closed) {
-                // The hub closes before the writers do, and has no clients then.
-            }
+            ticker.execute(this::pushAtOnce);
         }
     }
 
@@ -253,40 +247,31 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     }
 
     private void push() {
-        try {
-            for (LiveTopic topic = marked.poll(); topic != null; topic = marked.poll()) {
-                // A change from now on marks the topic again.
-                topic.marked.set(false);
-                for (Cohort cohort : topic.listeners.keySet()) {
-                    cohort.changed.add(topic);
-                }
+        for (LiveTopic topic = marked.poll(); topic != null; topic = marked.poll()) {
+            // A change from now on marks the topic again.
+            topic.marked.set(false);
+            for (Cohort cohort : topic.listeners.keySet()) {
+                cohort.changed.add(topic);
             }
-            pushOwnLikes();
-            pushSlot = (pushSlot + 1) % slots;
-            Map<LiveTopic, Boolean> refreshed = new HashMap<>();
-            cohorts.values()
-                    .forEach(here ->
-                            here.get(pushSlot).deliver(topic -> refreshed.computeIfAbsent(topic, this::refresh)));
-        } catch (RuntimeException e) {
-            SafeLog.error(LOG, "A tick failed; the next tick pushes the changes", e);
         }
+        pushOwnLikes();
+        pushSlot = (pushSlot + 1) % slots;
+        Map<LiveTopic, Boolean> refreshed = new HashMap<>();
+        cohorts.values()
+                .forEach(here -> here.get(pushSlot).deliver(topic -> refreshed.computeIfAbsent(topic, this::refresh)));
     }
 
     private void pushAtOnce() {
         atOnceScheduled.set(false);
-        try {
-            List<LiveTopic> due = new ArrayList<>();
-            for (LiveTopic topic = woken.poll(); topic != null; topic = woken.poll()) {
-                due.add(topic);
+        List<LiveTopic> due = new ArrayList<>();
+        for (LiveTopic topic = woken.poll(); topic != null; topic = woken.poll()) {
+            due.add(topic);
+        }
+        pushOwnLikes();
+        for (LiveTopic topic : due) {
+            if (refresh(topic)) {
+                topic.listeners.keySet().forEach(cohort -> cohort.deliverNow(topic));
             }
-            pushOwnLikes();
-            for (LiveTopic topic : due) {
-                if (refresh(topic)) {
-                    topic.listeners.keySet().forEach(cohort -> cohort.deliverNow(topic));
-                }
-            }
-        } catch (RuntimeException e) {
-            SafeLog.error(LOG, "A push failed; the next tick pushes the changes", e);
         }
     }
 
@@ -319,14 +304,7 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     /** Stops the ticker, and waits for a running slot. */
     @Override
     public void close() {
-        ticker.shutdownNow();
-        try {
-            if (!ticker.awaitTermination(RETRY_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("The last tick did not end in time");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ticker.close();
     }
 
     /** A post that is watched. */

@@ -2,6 +2,7 @@ package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -272,8 +273,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         private int oldest;
 
-        Sweeper(EventExecutor loop, long everyMillis) {
-            task = loop.scheduleWithFixedDelay(this::sweep, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        Sweeper(EventExecutor loop, long everyMillis, Supervisor supervisor) {
+            task = supervisor.repeatOn(loop, "http-timeouts", everyMillis, this::sweep);
         }
 
         long oldestSweep() {

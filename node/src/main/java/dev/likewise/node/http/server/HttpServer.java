@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.Limits.Timeouts;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.ForwardedRead;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +14,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -31,7 +31,6 @@ import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -106,7 +105,8 @@ public final class HttpServer implements AutoCloseable {
         this.clock = clock;
         this.tls = tls;
         // Every loop sweeps from the start, so that the wait of its very first request is known, too.
-        loops.group.forEach(loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis())));
+        loops.group.forEach(
+                loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), loops.supervisor)));
         ChannelFuture bound = listen(address, this::accept);
         listening = bound.channel();
         if (!bound.isSuccess()) {
@@ -265,11 +265,13 @@ public final class HttpServer implements AutoCloseable {
         private static final long STOP_MILLIS = 5_000;
 
         private final EventLoopGroup group;
+        private final Supervisor supervisor;
 
         /** @param threads at least 1 */
-        public EventLoops(int threads) {
+        public EventLoops(int threads, Supervisor supervisor) {
+            this.supervisor = supervisor;
             IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-            group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("likewise-http"), io);
+            group = supervisor.eventLoops("http", threads, io);
         }
 
         /** Stops the threads and closes their connections. */

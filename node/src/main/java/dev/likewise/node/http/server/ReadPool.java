@@ -1,6 +1,7 @@
 package dev.likewise.node.http.server;
 
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.work.Supervisor;
 
 /** The threads that wait for the disk, so that event loops need not. Reads beyond the queue are shed. */
 public final class ReadPool implements AutoCloseable {
@@ -10,14 +11,15 @@ public final class ReadPool implements AutoCloseable {
     private static final int BULK_QUEUE_MAX = 8;
 
     private final BoundedThreads threads;
-    private final BoundedThreads bulk = new BoundedThreads("likewise-bulk", BULK_THREADS, BULK_QUEUE_MAX);
+    private final BoundedThreads bulk;
 
     /**
      * @param size how many threads, at least 1
      * @param queueMax how many reads may wait for one, at least 1
      */
-    public ReadPool(int size, int queueMax) {
-        threads = new BoundedThreads("likewise-read", size, queueMax);
+    public ReadPool(int size, int queueMax, Supervisor supervisor) {
+        threads = new BoundedThreads(supervisor, "read", size, queueMax);
+        bulk = new BoundedThreads(supervisor, "bulk", BULK_THREADS, BULK_QUEUE_MAX);
     }
 
     /**

@@ -4,6 +4,8 @@ import dev.likewise.node.security.TlsFiles;
 import dev.likewise.node.security.TlsKeyPair;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
 import dev.likewise.node.security.WatchedFiles;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -12,7 +14,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -24,11 +26,12 @@ public final class Tls implements AutoCloseable {
     private record Current(SslContext context, CertificateTerm term) {}
 
     private final WatchedFiles<Current> current;
-    private final WatchedFiles.Poller watch;
+    private final Worker watch;
 
-    private Tls(TlsFiles files) throws IOException {
+    private Tls(TlsFiles files, Supervisor supervisor) throws IOException {
         this.current = new WatchedFiles<>(files.paths(), () -> read(files));
-        this.watch = new WatchedFiles.Poller("likewise-tls", files.checkMillis(), List.of(current));
+        this.watch = supervisor.worker("tls-files");
+        watch.repeat(Duration.ofMillis(files.checkMillis()), current::look);
     }
 
     /**
@@ -36,8 +39,8 @@ public final class Tls implements AutoCloseable {
      *
      * @throws IOException if they cannot be used
      */
-    public static Tls open(TlsFiles files) throws IOException {
-        return new Tls(files);
+    public static Tls open(TlsFiles files, Supervisor supervisor) throws IOException {
+        return new Tls(files, supervisor);
     }
 
     /** The context for the next connection. */
@@ -78,6 +81,6 @@ public final class Tls implements AutoCloseable {
     /** Stops watching the files. */
     @Override
     public void close() {
-        watch.close();
+        watch.cancel();
     }
 }

@@ -18,6 +18,7 @@ import dev.likewise.node.api.Erasure;
 import dev.likewise.node.config.AudienceSettings;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.replica.Input.Dated;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -103,8 +104,8 @@ class StoredSketchesTest {
 
     @Test
     void theRoundAfterTheLastWriteLeavesOneSketch() throws Exception {
-        try (WaitingViews views =
-                new WaitingViews(at(us), AudienceSettings.DEFAULT, new HttpCounters().views(), Clock.systemUTC())) {
+        try (WaitingViews views = new WaitingViews(
+                at(us), AudienceSettings.DEFAULT, new HttpCounters().views(), Clock.systemUTC(), new Supervisor())) {
             cut(eu, "us");
             add(eu, 0, 10);
             views.add(List.of(new WaitingViews.View(post, "another")));
@@ -120,10 +121,11 @@ class StoredSketchesTest {
     }
 
     @Test
-    void aRoundWritesMorePostsThanOneGroup() {
+    void aRoundWritesMorePostsThanOneGroup() throws InterruptedException {
         HttpCounters.ViewCounters counters = new HttpCounters().views();
         List<String> posts = IntStream.range(0, 300).mapToObj(i -> post + i).toList();
-        try (WaitingViews views = new WaitingViews(at(us), AudienceSettings.DEFAULT, counters, Clock.systemUTC())) {
+        try (WaitingViews views =
+                new WaitingViews(at(us), AudienceSettings.DEFAULT, counters, Clock.systemUTC(), new Supervisor())) {
             views.add(
                     posts.stream().map(one -> new WaitingViews.View(one, "ann")).toList());
             views.round();

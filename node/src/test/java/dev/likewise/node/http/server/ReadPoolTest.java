@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.work.Supervisor;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class ReadPoolTest {
     void aReadForWhichThereIsNoRoomIsShedAsOne() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool = new ReadPool(1, 1)) {
+        try (ReadPool pool = new ReadPool(1, 1, new Supervisor())) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);

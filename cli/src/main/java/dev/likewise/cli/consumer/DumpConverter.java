@@ -1,0 +1,48 @@
+package dev.likewise.cli.consumer;
+
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.Change;
+import dev.likewise.node.http.admin.DumpLine;
+import dev.likewise.node.json.JsonException;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Converts registers into the lines of a dump. It skips and counts those that no import would accept. For one thread. */
+public final class DumpConverter {
+    /** Receives the converted lines. */
+    @FunctionalInterface
+    public interface Lines {
+        void add(DumpLine line) throws IOException;
+    }
+
+    private final Lines lines;
+    private long skipped;
+
+    public DumpConverter(Lines lines) {
+        this.lines = lines;
+    }
+
+    /** @param places see {@link DumpLine#of} */
+    public void convert(Change change, Function<String, Optional<Subject>> places) throws IOException {
+        if (!change.isWellFormed()) {
+            skipped++;
+            return;
+        }
+        Optional<DumpLine> line;
+        try {
+            line = DumpLine.of(change, places);
+        } catch (IllegalArgumentException | JsonException invalid) {
+            skipped++;
+            return;
+        }
+        if (line.isPresent()) {
+            lines.add(line.get());
+        }
+    }
+
+    /** The number of registers that were skipped so far. */
+    public long skipped() {
+        return skipped;
+    }
+}

@@ -1,0 +1,107 @@
+# Failed background work, and damage that it finds.
+rule_files:
+  - ../rules/likewise.yml
+evaluation_interval: 1m
+tests:
+  - name: likewise_worker_failing rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_worker_failing{instance="us-1",worker="erasure"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseWorkerFailing
+      - eval_time: 10m
+        alertname: LikewiseWorkerFailing
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+              worker: 'erasure'
+            exp_annotations:
+              summary: 'worker erasure of us-1 has failed'
+              description: "Stored likes are not affected, but the work of this worker is delayed. Find the cause in the log. The worker keeps running, and retries what is safe to retry."
+              runbook_url: docs/operations.md#likewiseworkerfailing
+      - eval_time: 15m
+        alertname: LikewiseWorkerFailing
+  - name: likewise_worker_stopped rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_worker_stopped{instance="us-1",worker="erasure"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseWorkerStopped
+      - eval_time: 10m
+        alertname: LikewiseWorkerStopped
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'critical'
+              worker: 'erasure'
+            exp_annotations:
+              summary: 'worker erasure of us-1 has stopped'
+              description: "Every acknowledged like is on disk. Save the log for a bug report, then restart the process."
+              runbook_url: docs/operations.md#likewiseworkerstopped
+      - eval_time: 15m
+        alertname: LikewiseWorkerStopped
+  - name: likewise_unreadable_rows rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_unreadable_rows{instance="us-1"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseRowsUnreadable
+      - eval_time: 10m
+        alertname: LikewiseRowsUnreadable
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'critical'
+            exp_annotations:
+              summary: 'us-1 has skipped unreadable rows (rows: 1)'
+              description: "Exports, lists and counts of this node may lack these rows. Run an audit to find the rows, and check the disk."
+              runbook_url: docs/operations.md#likewiserowsunreadable
+      - eval_time: 15m
+        alertname: LikewiseRowsUnreadable
+  - name: likewise_damaged_store_files rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_damaged_store_files{instance="us-1"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseStoreFilesDamaged
+      - eval_time: 10m
+        alertname: LikewiseStoreFilesDamaged
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'critical'
+            exp_annotations:
+              summary: 'us-1 has missing or truncated store files (files: 1)'
+              description: "The node may still serve requests, but its next start will fail or lose data. Do not restart the node until its peers have all its writes or you have an export. Then rebuild it."
+              runbook_url: docs/operations.md#likewisestorefilesdamaged
+      - eval_time: 15m
+        alertname: LikewiseStoreFilesDamaged
+  - name: likewise_incomplete_recoveries rises and falls
+    interval: 1m
+    input_series:
+      - series: 'likewise_incomplete_recoveries{instance="us-1"}'
+        values: '0 0 1x10 0x5'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: LikewiseRecoveryIncomplete
+      - eval_time: 10m
+        alertname: LikewiseRecoveryIncomplete
+        exp_alerts:
+          - exp_labels:
+              instance: 'us-1'
+              severity: 'warning'
+            exp_annotations:
+              summary: 'us-1 has not recovered all writes from a quarantined store'
+              description: "Some acknowledged likes may exist only in the quarantined store. Keep that store. Remove the cause of the failure, or read the recovery report."
+              runbook_url: docs/operations.md#likewiserecoveryincomplete
+      - eval_time: 15m
+        alertname: LikewiseRecoveryIncomplete

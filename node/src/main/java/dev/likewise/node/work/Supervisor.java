@@ -1,0 +1,246 @@
+package dev.likewise.node.work;
+
+import dev.likewise.node.security.SafeLog;
+import dev.likewise.replication.store.StoreException;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the threads of one node or gateway, and records their failures under the name of their worker. Each node has
+ * its own supervisor, because several nodes can share a JVM. Whoever creates a worker or a pool must close it.
+ * Thread-safe.
+ */
+public final class Supervisor {
+    /** How long a worker counts as failing after its last failure. Longer than any backoff, so health does not flap. */
+    static final Duration FAILING_FOR = Duration.ofMinutes(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+    private static final String THREAD_PREFIX = "likewise-";
+
+    /** The condition of a worker. */
+    public enum State {
+        HEALTHY,
+        /** A job has failed within the last five minutes. The worker still runs. */
+        FAILING,
+        /** The worker cannot be restarted safely, so the process must be. */
+        STOPPED
+    }
+
+    /**
+     * One worker at one moment.
+     *
+     * @param failures since the start
+     * @param cause of the last failure, without user data; empty if there was none
+     */
+    public record Status(String worker, State state, long failures, String cause) {
+        /** One line for an operator about a worker that is not healthy. */
+        public String describe() {
+            return "worker " + worker + (state == State.STOPPED ? " has stopped: " : " has failed: ") + cause;
+        }
+    }
+
+    private final LongSupplier nanos;
+    private final Map<String, History> workers = new ConcurrentSkipListMap<>();
+    private final UnreadableRows unreadableRows = new UnreadableRows();
+    private volatile Optional<String> whyStopped = Optional.empty();
+
+    public Supervisor() {
+        this(System::nanoTime);
+    }
+
+    /** @param nanos a monotonic clock */
+    Supervisor(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /** A worker with one thread, so its jobs never overlap. The thread starts with the first job. */
+    public Worker worker(String name) {
+        return worker(name, 1);
+    }
+
+    /** A worker that runs up to this many jobs at once. */
+    public Worker worker(String name, int threads) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(threads, threads(name));
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return worker(name, executor);
+    }
+
+    /** A worker on the given executor, which is also its clock. The worker owns the executor. */
+    Worker worker(String name, ScheduledExecutorService executor) {
+        return new Worker(history(name), executor);
+    }
+
+    /** A pool for the work of requests, which rejects tasks while its queue is full. */
+    public ExecutorService boundedPool(String name, int threads, int queueMax) {
+        return new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueMax), threads(name));
+    }
+
+    /** A pool that grows and shrinks with its tasks. The caller must bound their number. */
+    public ExecutorService elasticPool(String name) {
+        return Executors.newCachedThreadPool(threads(name));
+    }
+
+    /** A pool replaces a thread whose task has thrown, so recording the failure is all that is left to do. */
+    private ThreadFactory threads(String name) {
+        History history = history(name);
+        ThreadFactory named = new DefaultThreadFactory(THREAD_PREFIX + name, true);
+        return task -> {
+            Thread thread = named.newThread(task);
+            thread.setUncaughtExceptionHandler((dead, thrown) -> history.failed(thrown));
+            return thread;
+        };
+    }
+
+    /** Netty event loops. A loop that dies takes its connections with it, and counts as {@link State#STOPPED}. */
+    public EventLoopGroup eventLoops(String name, int threads, IoHandlerFactory io) {
+        History history = history(name);
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(THREAD_PREFIX + name), io);
+        group.forEach(loop -> loop.terminationFuture().addListener(end -> {
+            if (!end.isSuccess()) {
+                history.stopped(end.cause());
+            }
+        }));
+        return group;
+    }
+
+    /**
+     * Repeats a short task on an event loop, with a fixed delay. A failure is recorded, and the task keeps its schedule.
+     *
+     * @return cancels the task
+     */
+    public Future<?> repeatOn(ScheduledExecutorService loop, String name, long millis, Runnable task) {
+        return loop.scheduleWithFixedDelay(() -> runGuarded(name, task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task on this thread, usually an event loop, and records its failure instead of throwing. */
+    public void runGuarded(String name, Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error thrown) {
+            history(name).failed(thrown);
+        }
+    }
+
+    /** Records a failure that its thread has caught, but after which the work must not continue. */
+    public void stopped(String name, Throwable thrown) {
+        history(name).stopped(thrown);
+    }
+
+    /** A sentence for clients if a worker is {@link State#STOPPED}; else empty. Costs one volatile read. */
+    public Optional<String> whyStopped() {
+        return whyStopped;
+    }
+
+    /** All workers, by name. */
+    public List<Status> statuses() {
+        return workers.values().stream().map(History::status).toList();
+    }
+
+    /** The rows that the work of this node has skipped. */
+    public UnreadableRows unreadableRows() {
+        return unreadableRows;
+    }
+
+    private History history(String name) {
+        return workers.computeIfAbsent(name, History::new);
+    }
+
+    /** Other messages may quote user data, see {@link SafeLog}. */
+    private static boolean hasSafeMessage(Throwable thrown) {
+        return thrown instanceof StoreException
+                || thrown instanceof FileSystemException
+                || thrown instanceof UncheckedIOException
+                || thrown instanceof VirtualMachineError
+                || thrown instanceof LinkageError;
+    }
+
+    private static String cause(Throwable thrown) {
+        String type = thrown.getClass().getSimpleName();
+        if (hasSafeMessage(thrown)) {
+            return type + ": " + thrown.getMessage();
+        }
+        return Stream.of(thrown.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("dev.likewise."))
+                .findFirst()
+                .map(frame -> type + " at " + frame.getFileName() + ":" + frame.getLineNumber())
+                .orElse(type);
+    }
+
+    /** The failures of all workers with one name. */
+    final class History {
+        private final String name;
+        private long failures;
+        private String cause = "";
+        private long failedAt;
+        private long loggedAt;
+        private boolean stopped;
+
+        private History(String name) {
+            this.name = name;
+        }
+
+        String name() {
+            return name;
+        }
+
+        synchronized void failed(Throwable thrown) {
+            boolean first = failures++ == 0;
+            failedAt = nanos.getAsLong();
+            if (!stopped) {
+                cause = cause(thrown);
+            }
+            if (first || failedAt - loggedAt >= LOG_INTERVAL.toNanos()) {
+                loggedAt = failedAt;
+                log("Worker " + name + " has failed (failure " + failures + " since the start)", thrown);
+            }
+        }
+
+        synchronized void stopped(Throwable thrown) {
+            failures++;
+            if (!stopped) {
+                stopped = true;
+                cause = cause(thrown);
+                whyStopped = Optional.of("worker " + name + " has stopped after an internal error");
+                log("Worker " + name + " has stopped and cannot be restarted safely; restart the process", thrown);
+            }
+        }
+
+        private void log(String message, Throwable thrown) {
+            if (hasSafeMessage(thrown)) {
+                LOG.error(message, thrown);
+            } else {
+                SafeLog.error(LOG, message, thrown);
+            }
+        }
+
+        private synchronized Status status() {
+            boolean failing = failures > 0 && nanos.getAsLong() - failedAt < FAILING_FOR.toNanos();
+            return new Status(name, stopped ? State.STOPPED : failing ? State.FAILING : State.HEALTHY, failures, cause);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package dev.likewise.node.work;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs background jobs on its own thread. Whatever a job throws is recorded by the {@link Supervisor}, and the method
+ * that started the job decides what happens next:
+ *
+ * <ul>
+ *   <li>{@link #repeat} and {@link #retry} run the job again, after a backoff from 100 ms to 10 s.
+ *   <li>{@link #execute} and {@link #submit} give up on this job.
+ *   <li>{@link #runCritical} reports the worker as stopped.
+ * </ul>
+ *
+ * <p>Thread-safe. A worker that is shut down drops new jobs, and ignores the failures of running ones, because they are
+ * usually caused by the shutdown.
+ */
+public final class Worker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+    private static final long BACKOFF_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Background work. It may block, and should handle only the failures that it expects. */
+    @FunctionalInterface
+    public interface Job {
+        void run() throws Exception;
+    }
+
+    /** Background work for which a caller waits. */
+    @FunctionalInterface
+    public interface Call<T> {
+        /** @param result to be completed with the value, or with an expected failure */
+        void run(CompletableFuture<T> result) throws Exception;
+    }
+
+    private final Supervisor.History history;
+    private final ScheduledExecutorService executor;
+    private final Set<CompletableFuture<?>> waitingCalls = ConcurrentHashMap.newKeySet();
+
+    Worker(Supervisor.History history, ScheduledExecutorService executor) {
+        this.history = history;
+        this.executor = executor;
+    }
+
+    /** Runs a job again and again, with this delay before each run. */
+    public void repeat(Duration delay, Job job) {
+        repeat(delay, delay, job);
+    }
+
+    /** As {@link #repeat(Duration, Job)}, with another delay before the first run. */
+    public void repeat(Duration first, Duration delay, Job job) {
+        schedule(first.toNanos(), new Attempts(job, Optional.of(delay)));
+    }
+
+    /** Runs a job now, and again until it returns normally. The job must be safe to repeat after a failure. */
+    public void retry(Job job) {
+        schedule(0, new Attempts(job, Optional.empty()));
+    }
+
+    /** Runs a job once. */
+    public void execute(Job job) {
+        schedule(0, () -> run(job, history::failed));
+    }
+
+    /**
+     * Runs a call once, after a delay.
+     *
+     * @return fails with an {@link IllegalStateException} if the call throws, or if the worker is shut down first
+     */
+    public <T> CompletableFuture<T> submit(Duration delay, Call<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        waitingCalls.add(result);
+        schedule(delay.toNanos(), () -> {
+            if (waitingCalls.remove(result) && !run(() -> call.run(result), history::failed)) {
+                result.completeExceptionally(
+                        executor.isShutdown()
+                                ? stopping()
+                                : new IllegalStateException("an internal error; the node's log has the details"));
+            }
+        });
+        if (executor.isShutdown()) {
+            failWaitingCalls();
+        }
+        return result;
+    }
+
+    /** Runs a job once that the process cannot do without, and whose state is unknown after a failure. */
+    public void runCritical(Job job) {
+        schedule(0, () -> run(job, history::stopped));
+    }
+
+    private void schedule(long delayNanos, Runnable task) {
+        try {
+            executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException shutDown) {
+            LOG.trace("Dropped a job of a worker that is shut down", shutDown);
+        }
+    }
+
+    private boolean run(Job job, Consumer<Throwable> failed) {
+        try {
+            job.run();
+            return true;
+        } catch (Throwable thrown) {
+            if (executor.isShutdown()) {
+                LOG.debug("A job failed during shutdown", thrown);
+            } else {
+                failed.accept(thrown);
+            }
+            return false;
+        }
+    }
+
+    private void failWaitingCalls() {
+        for (CompletableFuture<?> result : waitingCalls) {
+            if (waitingCalls.remove(result)) {
+                result.completeExceptionally(stopping());
+            }
+        }
+    }
+
+    private static IllegalStateException stopping() {
+        return new IllegalStateException("the node stops");
+    }
+
+    /**
+     * Shuts down without interrupting, and waits for the jobs that are running or due. An interrupt of the caller does
+     * not shorten the wait, because the store must not close under a running job; it is restored afterwards.
+     *
+     * @return whether all jobs have ended within the timeout
+     */
+    public boolean finish(Duration timeout) {
+        executor.shutdown();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        boolean interrupted = false;
+        while (!executor.isTerminated() && deadline - System.nanoTime() > 0) {
+            try {
+                executor.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        failWaitingCalls();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return executor.isTerminated();
+    }
+
+    /** Shuts down, drops the waiting jobs and interrupts the running ones. Never blocks. */
+    public void cancel() {
+        executor.shutdownNow();
+        failWaitingCalls();
+    }
+
+    /** As {@link #cancel}, and waits up to 10 s for the running jobs. */
+    @Override
+    public void close() {
+        cancel();
+        if (!finish(CLOSE_TIMEOUT)) {
+            LOG.warn("Worker {} did not end within {} s", history.name(), CLOSE_TIMEOUT.toSeconds());
+        }
+    }
+
+    /** A job that schedules its own next run. */
+    private final class Attempts implements Runnable {
+        private final Job job;
+        private final Optional<Duration> delay;
+        private long backoffNanos = BACKOFF_MIN_NANOS;
+
+        /** @param delay after a successful run; empty to end then */
+        Attempts(Job job, Optional<Duration> delay) {
+            this.job = job;
+            this.delay = delay;
+        }
+
+        @Override
+        public void run() {
+            long delayNanos = delay.orElse(Duration.ZERO).toNanos();
+            if (!Worker.this.run(job, history::failed)) {
+                long pause = Math.max(delayNanos, backoffNanos);
+                backoffNanos = Math.min(2 * backoffNanos, BACKOFF_MAX_NANOS);
+                schedule(pause, this);
+            } else if (delay.isPresent()) {
+                backoffNanos = BACKOFF_MIN_NANOS;
+                schedule(delayNanos, this);
+            }
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package dev.likewise.node;
+
+import static dev.likewise.node.TestCluster.likes;
+import static dev.likewise.node.TestCluster.tap;
+import static dev.likewise.node.TestCluster.total;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.HybridTimestamp;
+import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.DatedTaps;
+import dev.likewise.node.api.Erasure;
+import dev.likewise.node.api.Erasures;
+import dev.likewise.node.api.Faults.LinkFault;
+import dev.likewise.node.api.Health.Danger;
+import dev.likewise.node.api.Health.Trouble;
+import dev.likewise.node.config.NodeConfig;
+import dev.likewise.node.disk.DataFiles;
+import dev.likewise.node.disk.SetAside;
+import dev.likewise.node.http.comments.CommentIds;
+import dev.likewise.node.store.Tampering;
+import dev.likewise.replication.replica.Input.Dated;
+import dev.likewise.replication.store.UnreadableRowException;
+import dev.likewise.testkit.Slow;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes with one bad row: the work around it completes, and health reports it. */
+@Slow
+class DamagedRowsTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final RegisterKey BAD = RegisterKey.like("p0", "u5");
+
+    @TempDir
+    Path dir;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void open() {
+        cluster = new TestCluster(dir);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private Node restart(String region, IntConsumer damageOfShard, UnaryOperator<NodeConfig> settings) {
+        int shard = cluster.get(region).view().placement().shardOf(BAD);
+        cluster.stop(region);
+        damageOfShard.accept(shard);
+        return cluster.start(settings.apply(cluster.config(region).with("found", "true")));
+    }
+
+    private Node withUnreadableRegister(String region, UnaryOperator<NodeConfig> settings) {
+        return restart(region, shard -> Tampering.garbleEdge(dir.resolve(region), shard, BAD), settings);
+    }
+
+    private static Trouble awaitAlert(Node node, String alert) {
+        return await().atMost(LIMIT)
+                .until(
+                        () -> node.view().health().troubles().stream()
+                                .filter(issue -> issue.alert().equals(alert))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static HttpResponse<String> get(Node node, String target) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + node.httpAddress().getPort() + target);
+        return HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+    }
+
+    private static void erase(Node node, Erasure erasure) {
+        node.erasures().order(List.of(erasure)).toCompletableFuture().join();
+        await().atMost(LIMIT)
+                .until(() -> node.erasures()
+                                .look(List.of(erasure))
+                                .toCompletableFuture()
+                                .join()
+                                .erasures()
+                                .get(0)
+                                .state()
+                        == Erasures.State.REMOVED);
+    }
+
+    @Test
+    void exportFeedAndErasureContinuePastAnUnreadableRegister() throws Exception {
+        likes(cluster.found("us"), 0, 20);
+        Node us = withUnreadableRegister("us", config -> config.with("max-clock-drift", "50ms"));
+
+        HttpResponse<String> export = get(us, "/v1/export");
+        assertThat(export.body().lines()).hasSize(19);
+        assertThat(export.headers().firstValue("Likewise-Unreadable-Rows")).contains("1");
+        assertThat(get(us, "/v1/changes").body().lines()).hasSize(20);
+        assertThat(awaitAlert(us, "LikewiseRowsUnreadable").danger()).isEqualTo(Danger.DAMAGED);
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isOne();
+
+        erase(us, new Erasure(Erasure.Kind.POST, "p0"));
+        assertThat(us.reads().members(Subject.post("p0"), "", 10)).isEmpty();
+        assertThat(us.reads().registers(List.of(BAD)).get(0).register().isTombstone())
+                .isTrue();
+    }
+
+    @Test
+    void unreadableColumnAndLogRecordAffectOnlyTheirOwnReads() throws Exception {
+        likes(cluster.found("us"), 0, 20);
+        Node us = restart(
+                "us",
+                shard -> {
+                    Tampering.garbleColumn(dir.resolve("us"), shard, BAD.subject());
+                    Tampering.garbleRecord(dir.resolve("us"), shard);
+                },
+                config -> config);
+
+        HttpResponse<String> counts = get(us, "/v1/export?of=counts");
+        assertThat(counts.body().lines()).hasSize(4);
+        assertThat(counts.headers().firstValue("Likewise-Unreadable-Rows")).contains("1");
+        assertThat(get(us, "/v1/changes").statusCode())
+                .as("sends the consumer to an export")
+                .isEqualTo(410);
+        assertThat(get(us, "/v1/export").body().lines()).hasSize(20);
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isEqualTo(2);
+    }
+
+    @Test
+    void antiEntropyRestoresAnUnreadableRegisterFromAPeer() throws Exception {
+        cluster.found("us");
+        likes(cluster.found("eu"), 0, 20);
+        cluster.awaitConverged();
+        Node us = withUnreadableRegister("us", config -> config.with("digest-every", "200ms"));
+
+        await().atMost(LIMIT)
+                .ignoreException(UnreadableRowException.class)
+                .until(() ->
+                        us.reads().registers(List.of(BAD)).get(0).register().present());
+        assertThat(total(us)).isEqualTo(20);
+    }
+
+    @Test
+    void rankingAndPagesSkipAMalformedComment() throws Exception {
+        Node us = cluster.found("us");
+        HybridTimestamp now = HybridTimestamp.ofMicros(1_000 * System.currentTimeMillis());
+        Comment good = new Comment(Comment.Status.VISIBLE, "ann", "readable");
+        DatedTaps.write(
+                us.taps(),
+                Stream.of(good.body(1), Body.of(1, new byte[] {-1}))
+                        .map(body -> new Dated(
+                                new RegisterKey(Subject.comments("p"), CommentIds.make(Instant.now())),
+                                1,
+                                now,
+                                good.status().kind(),
+                                body))
+                        .toList());
+
+        assertThat(get(us, "/v1/posts/p/comments").body()).contains("readable");
+        assertThat(get(us, "/v1/posts/p/comments?sort=old").body()).contains("readable");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isOne();
+    }
+
+    @Test
+    void recoveryRestoresAllOtherLikesAndReportsThatItIsIncomplete() throws Exception {
+        Node us = cluster.found("us");
+        Node eu = cluster.found("eu");
+        // Only a cluster with an erasure looks up the post of each recovered comment like.
+        us.erasures()
+                .order(List.of(new Erasure(Erasure.Kind.USER, "gone")))
+                .toCompletableFuture()
+                .join();
+        cluster.awaitConverged();
+        us.faults().orElseThrow().putLinkFault("eu", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+        tap(eu, Relation.COMMENT_PREFIX, "visitor", true).join();
+        likes(eu, 0, 100);
+        ReplicaId old = eu.view().self();
+        eu.faults().orElseThrow().putLinkFault("us", new LinkFault(LinkFault.Direction.BOTH, true, 0, 0, 0, 0, 0));
+
+        Node again = restart(
+                "eu",
+                shard -> {
+                    Tampering.garbleEdge(dir.resolve("eu"), shard, BAD);
+                    new DataFiles(dir.resolve("eu")).write("starting-over", List.of(old.toString(), "retired"));
+                    us.faults().orElseThrow().healLink("eu");
+                },
+                config -> config);
+
+        assertThat(awaitAlert(again, "LikewiseRecoveryIncomplete").detail()).contains("Skipped rows: 2");
+        TestCluster.awaitTotals(99, us, again);
+        SetAside.remove(dir.resolve("eu"), old.incarnation());
+        assertThat(MeasuredCluster.scrape(again).sum("likewise_incomplete_recoveries"))
+                .isZero();
+    }
+
+    @Test
+    void recoveryThatFailsIsReportedWithItsCause() {
+        cluster.found("us");
+        Node us = restart(
+                "us", shard -> new DataFiles(dir.resolve("us")).write("unsent", List.of("missing")), config -> config);
+
+        assertThat(awaitAlert(us, "LikewiseRecoveryIncomplete").danger()).isEqualTo(Danger.AT_RISK);
+        assertThat(awaitAlert(us, "LikewiseWorkerFailing").detail()).contains("no store in");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_worker_failing", "worker", "recovery"))
+                .isOne();
+    }
+
+    @Test
+    void tableFileThatIsDeletedUnderARunningNodeIsReported() throws Exception {
+        Node us = cluster.found("us");
+        Path table;
+        try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
+            table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        Files.delete(table);
+
+        assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).isEqualTo(table + " is missing");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files"))
+                .isOne();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.likewise.node.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.likewise.node.security.CapturedLog;
+import dev.likewise.node.work.Supervisor.State;
+import dev.likewise.node.work.Supervisor.Status;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class WorkerTest {
+    private final AtomicLong nanos = new AtomicLong();
+    private final Supervisor supervisor = new Supervisor(nanos::get);
+
+    /** Its event loop runs on virtual time. */
+    private final EmbeddedChannel time = new EmbeddedChannel();
+
+    private final List<Long> runs = new ArrayList<>();
+
+    WorkerTest() {
+        time.freezeTime();
+    }
+
+    private void passMillis(long millis) {
+        time.runPendingTasks();
+        for (long passed = 0; passed < millis; passed += 50) {
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
+            time.advanceTimeBy(50, TimeUnit.MILLISECONDS);
+            time.runPendingTasks();
+        }
+    }
+
+    private Runnable failingTimes(int failures) {
+        return () -> {
+            runs.add(TimeUnit.NANOSECONDS.toMillis(nanos.get()));
+            if (runs.size() <= failures) {
+                throw new StackOverflowError("deep");
+            }
+        };
+    }
+
+    private Status status() {
+        assertThat(supervisor.statuses()).hasSize(1);
+        return supervisor.statuses().get(0);
+    }
+
+    @Test
+    void periodicJobRestartsWithBackoffAndIsReportedUntilItStaysHealthy() {
+        supervisor.worker("job", time.eventLoop()).repeat(Duration.ofMillis(50), failingTimes(3)::run);
+
+        passMillis(850);
+        assertThat(runs).containsExactly(50L, 150L, 350L, 750L, 800L, 850L);
+        assertThat(status()).isEqualTo(new Status("job", State.FAILING, 3, "StackOverflowError: deep"));
+
+        nanos.addAndGet(Supervisor.FAILING_FOR.toNanos());
+        assertThat(status().state()).isEqualTo(State.HEALTHY);
+    }
+
+    @Test
+    void retriedJobBacksOffAtMostTenSecondsAndEndsWithItsFirstSuccess() {
+        supervisor.worker("job", time.eventLoop()).retry(failingTimes(9)::run);
+
+        passMillis(60_000);
+        assertThat(runs).hasSize(10).endsWith(12_700L, 22_700L, 32_700L);
+    }
+
+    @Test
+    void taskOnAnEventLoopKeepsItsScheduleAfterAFailure() {
+        supervisor.repeatOn(time.eventLoop(), "job", 50, failingTimes(1));
+
+        passMillis(150);
+        assertThat(runs).containsExactly(50L, 100L, 150L);
+        assertThat(status().failures()).isOne();
+    }
+
+    @Test
+    void criticalJobIsNeverRestartedAndStaysReported() {
+        supervisor.worker("job", time.eventLoop()).runCritical(failingTimes(1)::run);
+
+        passMillis(1_000);
+        nanos.addAndGet(Supervisor.FAILING_FOR.toNanos());
+        assertThat(runs).hasSize(1);
+        assertThat(status().state()).isEqualTo(State.STOPPED);
+        assertThat(supervisor.whyStopped().orElseThrow()).contains("worker job has stopped");
+    }
+
+    @Test
+    void failedCallFailsItsCallerAndRevealsNoUserData() {
+        try (CapturedLog log = new CapturedLog()) {
+            CompletableFuture<Integer> call = supervisor
+                    .worker("job", time.eventLoop())
+                    .submit(Duration.ZERO, result -> result.complete(Integer.parseInt("ann@example.org")));
+            passMillis(0);
+
+            assertThatThrownBy(() -> call.getNow(0))
+                    .hasCauseInstanceOf(IllegalStateException.class)
+                    .hasMessageNotContaining("ann@");
+            assertThat(status().cause()).matches("NumberFormatException at WorkerTest.java:[0-9]+");
+            assertThat(log.holds("Worker job has failed")).isTrue();
+            log.holdsNoneOf("ann@example.org");
+        }
+    }
+
+    @Test
+    void closingFailsWaitingCallsAndIsNoFailureOfTheRunningJob() throws InterruptedException {
+        Worker worker = supervisor.worker("job");
+        CountDownLatch running = new CountDownLatch(1);
+        worker.execute(() -> {
+            running.countDown();
+            new CountDownLatch(1).await();
+        });
+        CompletableFuture<Integer> waiting = worker.submit(Duration.ZERO, result -> result.complete(1));
+        running.await();
+
+        worker.close();
+
+        assertThat(waiting).isCompletedExceptionally();
+        assertThat(worker.submit(Duration.ZERO, result -> result.complete(1))).isCompletedExceptionally();
+        assertThat(status().failures()).isZero();
+    }
+
+    @Test
+    void poolReportsAFailedTaskAndRunsTheNextOne() throws Exception {
+        ExecutorService pool = supervisor.boundedPool("job", 1, 2);
+        try {
+            pool.execute(failingTimes(1));
+            assertThat(pool.submit(() -> 1).get()).isOne();
+            await().until(() -> status().state() == State.FAILING);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    @Test
+    void eventLoopThatDiesIsReportedAsStopped() {
+        EventLoopGroup loops = supervisor.eventLoops("job", 1, loop -> new DyingIo());
+
+        loops.execute(() -> {});
+
+        await().until(() -> status().state() == State.STOPPED);
+        assertThat(status().cause()).isEqualTo("InternalError: selector");
+    }
+
+    private static final class DyingIo implements IoHandler {
+        @Override
+        public int run(IoHandlerContext context) {
+            throw new InternalError("selector");
+        }
+
+        @Override
+        public IoRegistration register(IoHandle handle) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void wakeup() {}
+
+        @Override
+        public boolean isCompatible(Class<? extends IoHandle> type) {
+            return false;
+        }
+    }
+}

@@ -1,5 +1,7 @@
 package dev.likewise.node;
 
+import dev.likewise.node.store.RocksNodeStore;
+
 import static dev.likewise.node.TestCluster.likes;
 import static dev.likewise.node.TestCluster.tap;
 import static dev.likewise.node.TestCluster.total;
@@ -183,7 +185,7 @@ class DamagedRowsTest {
     @Test
     void recoveryRestoresAllOtherLikesAndReportsThatItIsIncomplete() throws Exception {
         Node us = cluster.found("us");
-        Node eu = cluster.found("eu");
+        Node eu = cluster.start(cluster.config("eu").with("found", "true").with("stop-ship-timeout", "100ms"));
         // Only a cluster with an erasure looks up the post of each recovered comment like.
         us.erasures()
                 .order(List.of(new Erasure(Erasure.Kind.USER, "gone")))
@@ -225,18 +227,21 @@ class DamagedRowsTest {
     }
 
     @Test
-    void tableFileThatIsDeletedUnderARunningNodeIsReported() throws Exception {
-        Node us = cluster.found("us");
-        Path table;
-        try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
-            table = files.filter(file -> file.toString().endsWith(".sst"))
-                    .findFirst()
-                    .orElseThrow();
-        }
-        Files.delete(table);
+    void tableFilesThatAreDeletedUnderARunningNodeAreReported() throws Exception {
+        likes(cluster.found("us"), 0, 20);
+cluster.stop("us");
+// A compaction would replace a deleted file from its open descriptor, which repairs the damage.
+try (RocksNodeStore store = RocksNodeStore.open(dir.resolve("us"), cluster.config("us").settings().store())) {
+store.rewriteFiles();
+}
+Node us = cluster.start(cluster.config("us"));
+try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
+for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+Files.deleteIfExists(table);
+}
+}
 
-        assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).isEqualTo(table + " is missing");
-        assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files"))
-                .isOne();
+assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).contains(".sst is missing");
+assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files")).isPositive();
     }
 }

@@ -153,7 +153,10 @@ class ExportCommandTest {
             TestCluster.likes(node, 0, 20);
             TestCluster.tap(node, Relation.COMMENT_PREFIX, "visitor", true).join();
             int shard = node.view().placement().shardOf(garbled);
-            NodeConfig config = cluster.config("us").with("cell", "a").with("peer").with("admin", "127.0.0.1:" + node.adminAddress().getPort());
+            NodeConfig config = cluster.config("us")
+                    .with("cell", "a")
+                    .with("peer")
+                    .with("admin", "127.0.0.1:" + node.adminAddress().getPort());
             cluster.stop("us");
             Tampering.garbleEdge(config.data(), shard, garbled);
             Node again = cluster.start(config);

@@ -10,6 +10,7 @@ import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.store.Keys.Family;
 import dev.likewise.replication.store.MemberRow;
 import dev.likewise.replication.store.ShardMoment;
+import dev.likewise.replication.store.ShardMoment.KeyedRegister;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.replication.store.ShardReader.LogExtent;
 import dev.likewise.replication.store.ShardReader.StagedSnapshot;

@@ -134,22 +134,18 @@ class PeerLinksTest {
 
     private static PeerSettings atAddressOf(TestNode node) {
         PeerSettings any = TestNode.settings();
-        try {
-            return new PeerSettings(
-                    node.socketAddress(),
-                    any.tls(),
-                    any.frameBytesMax(),
-                    any.writeBytesMax(),
-                    any.inboxBytesMax(),
-                    any.acceptedMax(),
-                    any.connectMillis(),
-                    any.closeMillis(),
-                    any.tickMillis(),
-                    any.maxClockDriftMicros(),
-                    any.faultSeed());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return new PeerSettings(
+                node.socketAddress(),
+                any.tls(),
+                any.frameBytesMax(),
+                any.writeBytesMax(),
+                any.inboxBytesMax(),
+                any.acceptedMax(),
+                any.connectMillis(),
+                any.closeMillis(),
+                any.tickMillis(),
+                any.maxClockDriftMicros(),
+                any.faultSeed());
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Converts registers into the lines of a dump. It skips and counts those that no import would accept. For one thread. */
+/** Converts registers into the lines of a dump. Skips and counts those that no import accepts. One thread. */
 public final class DumpConverter {
     /** Receives the converted lines. */
     @FunctionalInterface

@@ -1,5 +1,7 @@
 package dev.likewise.node.work;
 
+import java.util.List;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -123,7 +125,7 @@ public final class Worker implements AutoCloseable {
     }
 
     private void failWaitingCalls() {
-        for (CompletableFuture<?> result : waitingCalls) {
+        for (CompletableFuture<?> result : List.copyOf(waitingCalls)) {
             if (waitingCalls.remove(result)) {
                 result.completeExceptionally(stopping());
             }

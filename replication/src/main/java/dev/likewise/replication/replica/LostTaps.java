@@ -33,8 +33,8 @@ import java.util.Set;
  * <p>In two cases it compares an origin's registers, not its records:
  *
  * <ul>
- *   <li>The records are trimmed or unreadable. For a stamp above the horizon the registers are enough: a later tap still has its
- *       register, because purging it would have raised the horizon.
+ *   <li>The records are trimmed or unreadable. For a stamp above the horizon the registers are enough: a later tap
+ *       still has its register, because purging it would have raised the horizon.
  *   <li>Another replica's log is longer in the new store. The old store may have a branch of it, and the new store came
  *       from a snapshot and has no record to compare.
  * </ul>

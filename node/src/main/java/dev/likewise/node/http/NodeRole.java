@@ -35,7 +35,7 @@ final class NodeRole implements Role {
         this.rates = rates;
         comments = new CommentsApi(backend.core(), services, settings.comments());
         audience = new AudienceApi(backend, services, settings.audience());
-        streams = new ChangeStreams();
+        streams = new ChangeStreams(services.supervisor());
         feeds = new ClusterRoutes(backend.events(), services);
         gateways = new Gateways(backend, services);
     }

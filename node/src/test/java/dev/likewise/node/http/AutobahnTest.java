@@ -22,6 +22,7 @@ import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.RouteSpec;
 import dev.likewise.node.http.server.Router;
 import dev.likewise.node.http.server.WebSocket;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.testkit.Jvm;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
@@ -99,11 +100,11 @@ class AutobahnTest {
                 Identification.OPERATOR,
                 Cors.NONE,
                 Limits.DEFAULT,
-                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0)),
+                new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor()),
                 Mount.NONE,
                 RequestObserver.NONE);
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (EventLoops loops = new EventLoops(1);
+        try (EventLoops loops = new EventLoops(1, new Supervisor());
                 HttpServer server = new HttpServer(
                         loops,
                         free,

@@ -134,22 +134,18 @@ class PeerLinksTest {
 
     private static PeerSettings atAddressOf(TestNode node) {
         PeerSettings any = TestNode.settings();
-        try {
-            return new PeerSettings(
-                    Addresses.resolve(node.address),
-                    any.tls(),
-                    any.frameBytesMax(),
-                    any.writeBytesMax(),
-                    any.inboxBytesMax(),
-                    any.acceptedMax(),
-                    any.connectMillis(),
-                    any.closeMillis(),
-                    any.tickMillis(),
-                    any.maxClockDriftMicros(),
-                    any.faultSeed());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return new PeerSettings(
+                node.socketAddress(),
+                any.tls(),
+                any.frameBytesMax(),
+                any.writeBytesMax(),
+                any.inboxBytesMax(),
+                any.acceptedMax(),
+                any.connectMillis(),
+                any.closeMillis(),
+                any.tickMillis(),
+                any.maxClockDriftMicros(),
+                any.faultSeed());
     }
 
     @Test
@@ -164,7 +160,7 @@ class PeerLinksTest {
                     .anyMatch(peer ->
                             peer.address().equals("nonsense") && peer.reason().contains("expected: host:port"))
                     .anyMatch(peer -> peer.address().startsWith("no-such-host")
-                            && peer.reason().startsWith("no such host"))
+                            && peer.reason().startsWith("DNS lookup failed: no-such-host.invalid"))
                     .allMatch(peer -> peer.state().equals("down")));
             assertThat(us.failedDials).contains(gone.address + " connection refused");
         }

@@ -52,7 +52,7 @@ public final class AudienceApi implements AutoCloseable {
                 settings.intervalMillis(),
                 services.budgets().of(Resource.VIEW_BYTES),
                 counters,
-                backend.clock());
+                backend.clock(), services.supervisor());
     }
 
     /** The routes of the public port. */

@@ -11,8 +11,11 @@ import dev.likewise.node.http.server.HttpCounters.ViewCounters;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
+import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,15 +43,12 @@ final class WaitingViews implements AutoCloseable {
     /** About what a post takes beside its id and its slots: the objects of the map and of the sketch. */
     private static final int POST_BYTES = 200;
 
-    private static final long STOP_SECONDS = 10;
-
     private final StoredSketches stored;
     private final long intervalMillis;
     private final Budget budget;
     private final ViewCounters counters;
     private final Clock clock;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "likewise-views"));
+    private final Worker worker;
 
     // Guarded by this. The oldest post comes first.
     private final Map<String, Fresh> waiting = new LinkedHashMap<>();
@@ -63,7 +63,13 @@ final class WaitingViews implements AutoCloseable {
     /** One person has seen one post. */
     record View(String post, String viewer) {}
 
-    WaitingViews(StoredSketches stored, long intervalMillis, Budget budget, ViewCounters counters, Clock clock) {
+    WaitingViews(
+            StoredSketches stored,
+            long intervalMillis, Budget budget,
+            ViewCounters counters,
+            Clock clock,
+            Supervisor supervisor) {
+        this.worker = supervisor.worker("views");
         this.stored = stored;
         this.intervalMillis = intervalMillis;
         this.budget = budget;
@@ -72,7 +78,7 @@ final class WaitingViews implements AutoCloseable {
     }
 
     void start() {
-        thread.scheduleWithFixedDelay(this::round, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        worker.repeat(Duration.ofMillis(intervalMillis), this::round);
     }
 
     /**
@@ -108,7 +114,7 @@ final class WaitingViews implements AutoCloseable {
     }
 
     /** Writes all that waits now, and tidies the posts of the round before. One thread at a time; blocks. */
-    void round() {
+    void round() throws InterruptedException {
         try {
             List<String> before = written;
             written = new ArrayList<>();
@@ -127,13 +133,11 @@ final class WaitingViews implements AutoCloseable {
             }
         } catch (NotWrittenException | StoreException e) {
             LOG.debug("Views wait for the next round: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException bug) {
-            // An exception would end the schedule, and the same views would fail again.
-            SafeLog.error(LOG, "Some views cannot be written, and are dropped", bug);
+        } catch (RuntimeException | Error bug) {
+            // The same views would fail again, so they are dropped.
             underWay.forEach(fresh -> counters.dropped().add(fresh.sketch().estimate()));
             underWay = List.of();
+            throw bug;
         }
     }
 
@@ -156,14 +160,8 @@ final class WaitingViews implements AutoCloseable {
         synchronized (this) {
             finishing = true;
         }
-        try {
-            thread.execute(this::round);
-        } catch (RejectedExecutionException e) {
-            // The node has ended already, because its replica starts over.
-            return;
-        }
-        thread.shutdown();
-        thread.awaitTermination(millis, TimeUnit.MILLISECONDS);
+        worker.execute(this::round);
+        worker.finish(Duration.ofMillis(millis));
         if (budget.used() > 0) {
             LOG.warn("Stopping with views that are not written; they are lost");
         }
@@ -172,12 +170,6 @@ final class WaitingViews implements AutoCloseable {
     /** Stops at once. Views that wait are lost. */
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            // The store closes after this, so the thread must have left it.
-            thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        worker.close();
     }
 }

@@ -47,7 +47,7 @@ public final class CommentsApi implements AutoCloseable {
 
     public CommentsApi(HttpBackend.Core backend, Services services, CommentSettings settings) {
         this.services = services;
-        this.rankings = new Rankings(services.reader(), backend.reads());
+        this.rankings = new Rankings(services.reader(), backend.reads(), services.supervisor());
         this.pages = new PageRoutes(services, rankings);
         this.writes = new WriteRoutes(services, backend.receipts(), settings.editMillis());
         this.moderation = new ModerationRoutes(services);

@@ -89,7 +89,7 @@ final class NewPosts {
 
     private void lookUp(Request request, List<String> posts, Awaiting asker, Runnable admitted) {
         // If the pool is full, it drops the lookup, which then times out.
-        CompletableFuture.supplyAsync(
+        new CompletableFuture<List<String>>().completeAsync(
                         () -> {
                             reader.expect(posts, EVIDENCE);
                             return unknownAmong(posts, reader);

@@ -13,6 +13,7 @@ import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Responder;
 import dev.likewise.node.http.server.Response;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.function.Supplier;
@@ -39,7 +40,8 @@ public record Services(
         Admission admission,
         RegisterWriter writer,
         Reactions reactions,
-        Filter filter) {
+        Filter filter,
+        Supervisor supervisor) {
     /**
      * The services of a node or a gateway. The caller must close their filter.
      *
@@ -50,9 +52,10 @@ public record Services(
             throws IOException {
         CommentSettings comments = settings.comments();
         HttpCounters counters = backend.observed().counters();
-        LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples());
+        Supervisor supervisor = backend.observed().supervisor();
+        LikeReader reader = new LikeReader(backend.reads(), pool, counters.samples(), supervisor.unreadableRows());
         Reactions reactions = new Reactions(comments.reactionNames());
-        Filter filter = new Filter(comments, counters.filter());
+        Filter filter = new Filter(comments, counters.filter(), supervisor);
         Admission admission = new Admission(settings, rates, reader, pool, filter, reactions, counters);
         TapService taps = new TapService(backend, reader, pool, reactions, admission);
         return new Services(
@@ -69,7 +72,8 @@ public record Services(
                 admission,
                 new RegisterWriter(taps, admission),
                 reactions,
-                filter);
+                filter,
+                supervisor);
     }
 
     /** Makes a response on a read thread, and sends it. */

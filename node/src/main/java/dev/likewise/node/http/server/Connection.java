@@ -5,6 +5,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.security.SafeLog;
+import dev.likewise.node.work.Supervisor;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -335,8 +336,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         private int oldest;
 
-        Sweeper(EventExecutor loop, long everyMillis) {
-            task = loop.scheduleWithFixedDelay(this::sweep, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
+        Sweeper(EventExecutor loop, long everyMillis, Supervisor supervisor) {
+            task = supervisor.repeatOn(loop, "http-timeouts", everyMillis, this::sweep);
         }
 
         long oldestSweep() {

@@ -3,6 +3,7 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.work.Supervisor;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,15 +31,13 @@ public final class FairExecutor implements AutoCloseable {
     private record Lane(Client client, Budget.Lease lease, Queue<Runnable> tasks) {}
 
     /**
-     * @param name the prefix of the threads' names
+     * @param name of the worker in logs and metrics
      * @param size the number of threads, at least 1
      * @param queued counts the tasks that wait for a thread
      */
-    public FairExecutor(String name, int size, Budget queued) {
-        AtomicInteger number = new AtomicInteger();
+    public FairExecutor(Supervisor supervisor, String name, int size, Budget queued) {
         this.queued = queued;
-        this.threads =
-                Executors.newFixedThreadPool(size, task -> new Thread(task, name + "-" + number.incrementAndGet()));
+        this.threads = supervisor.pool(name, size);
     }
 
     /** Queues a task unless the budget rejects it. Never blocks. After {@link #close}, the task is dropped. */

@@ -3,6 +3,8 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.work.Supervisor;
 
 /** The threads that wait for the disk, so that event loops need not. Reads beyond the queue are shed. */
 public final class ReadPool implements AutoCloseable {
@@ -12,15 +14,15 @@ public final class ReadPool implements AutoCloseable {
     private static final int BULK_QUEUE_MAX = 8;
 
     private final FairExecutor threads;
-    private final FairExecutor bulk =
-            new FairExecutor("likewise-bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
+    private final FairExecutor bulk;
 
     /**
      * @param size how many threads, at least 1
      * @param queued counts the reads that wait for one
      */
-    public ReadPool(int size, Budget queued) {
-        threads = new FairExecutor("likewise-read", size, queued);
+    public ReadPool(int size, Budget queued, Supervisor supervisor) {
+        threads = new FairExecutor(supervisor, "read", size, queued);
+        bulk = new FairExecutor(supervisor, "bulk", BULK_THREADS, new Budget(Resource.QUEUED_READS, BULK_QUEUE_MAX, 0));
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters;
+import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.replica.Input.Dated;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -106,8 +107,8 @@ class StoredSketchesTest {
 
     @Test
     void theRoundAfterTheLastWriteLeavesOneSketch() throws Exception {
-        try (WaitingViews views =
-                new WaitingViews(at(us), 10_000, budget, new HttpCounters().views(), Clock.systemUTC())) {
+        try (WaitingViews views = new WaitingViews(
+                at(us), 10_000, budget, new HttpCounters().views(), Clock.systemUTC(), new Supervisor())) {
             cut(eu, "us");
             add(eu, 0, 10);
             views.add(Client.TRUSTED, List.of(new WaitingViews.View(post, "another")));
@@ -123,10 +124,11 @@ class StoredSketchesTest {
     }
 
     @Test
-    void aRoundWritesMorePostsThanOneGroup() {
+    void aRoundWritesMorePostsThanOneGroup() throws InterruptedException {
         HttpCounters.ViewCounters counters = new HttpCounters().views();
         List<String> posts = IntStream.range(0, 300).mapToObj(i -> post + i).toList();
-        try (WaitingViews views = new WaitingViews(at(us), 10_000, budget, counters, Clock.systemUTC())) {
+        try (WaitingViews views =
+                new WaitingViews(at(us), 10_000, budget, counters, Clock.systemUTC(), new Supervisor())) {
             views.add(
                     Client.TRUSTED,
                     posts.stream().map(one -> new WaitingViews.View(one, "ann")).toList());

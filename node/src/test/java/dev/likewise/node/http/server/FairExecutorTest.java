@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
+import dev.likewise.node.work.Supervisor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +20,7 @@ class FairExecutorTest {
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> resumed = new CompletableFuture<>();
 
-        try (FairExecutor executor = new FairExecutor("test", 1, queued)) {
+        try (FairExecutor executor = new FairExecutor(new Supervisor(), "test", 1, queued)) {
             executor.offer(Client.TRUSTED, () -> {
                 started.complete(null);
                 resumed.join();

@@ -7,6 +7,7 @@ import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.HttpCounters.ShedReason;
+import dev.likewise.node.work.Supervisor;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class ReadPoolTest {
     void aReadForWhichThereIsNoRoomIsShedAsOne() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0))) {
+        try (ReadPool pool = new ReadPool(1, new Budget(Resource.QUEUED_READS, 1, 0), new Supervisor())) {
             pool.run(NOBODY, () -> {
                 begun.countDown();
                 await(released);

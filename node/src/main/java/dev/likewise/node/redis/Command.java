@@ -21,6 +21,9 @@ final class Command {
     /** About what a word needs in memory beside its bytes. */
     static final int WORD_OVERHEAD_BYTES = 48;
 
+    /** The first bytes of every key and value that Spring's default {@code RedisTemplate} sends. */
+    private static final String JAVA_SERIALIZATION = "\u00ac\u00ed";
+
     private static final Map<String, Verb> VERBS =
             Stream.of(Verb.values()).collect(Collectors.toMap(Verb::name, verb -> verb));
 
@@ -41,6 +44,10 @@ final class Command {
         SCARD(Kind.QUERY, 2),
         SRANDMEMBER(Kind.QUERY, -2),
         SSCAN(Kind.QUERY, -3),
+        SMEMBERS(Kind.QUERY, 2),
+        SINTER(Kind.QUERY, -2),
+        EXISTS(Kind.QUERY, -2),
+        TYPE(Kind.QUERY, 2),
         GET(Kind.QUERY, 2),
         MGET(Kind.QUERY, -2),
         SUBSCRIBE(Kind.SUBSCRIPTION, -2),
@@ -83,12 +90,37 @@ final class Command {
     private final List<String> words;
     private final Verb verb;
     private final TapRequest.Age age;
+    private final RedisError rejection;
 
     /** @param words at least one */
     Command(List<String> words, TapRequest.Age age) {
+        this(words, age, null);
+    }
+
+    private Command(List<String> words, TapRequest.Age age, RedisError rejection) {
         this.words = words;
         this.verb = Verb.named(words.get(0));
         this.age = age;
+        this.rejection = rejection;
+    }
+
+    /**
+     * Stands for a command that was discarded because of a limit, and whose reply is this error.
+     *
+     * @param name the verb, if it begins or ends a transaction; otherwise empty
+     */
+    static Command rejected(String name, RedisError error) {
+        return new Command(List.of(name), null, error);
+    }
+
+    /** {@code null} unless the command was {@linkplain #rejected rejected}. */
+    RedisError rejection() {
+        return rejection;
+    }
+
+    /** Whether the command has this verb, regardless of its arguments. */
+    boolean is(Verb other) {
+        return verb == other;
     }
 
     /** @throws RedisError if the verb is unknown, or the number of words is wrong */
@@ -116,9 +148,11 @@ final class Command {
     }
 
     int bytesInMemory() {
-        return words.stream()
-                .mapToInt(word -> word.length() + WORD_OVERHEAD_BYTES)
-                .sum();
+        int bytes = 0;
+        for (int i = 0; i < size(); i++) {
+            bytes += word(i).length() + WORD_OVERHEAD_BYTES;
+        }
+        return bytes;
     }
 
     String word(int index) {
@@ -170,7 +204,8 @@ final class Command {
             return Ids.check(
                     what, StandardCharsets.UTF_8.newDecoder().decode(bytes).toString());
         } catch (CharacterCodingException e) {
-            throw new RedisError("ERR " + what + ": is not UTF-8");
+            String remedy = word.startsWith(JAVA_SERIALIZATION) ? "; in Spring, use StringRedisTemplate" : "";
+            throw new RedisError("ERR " + what + ": is not UTF-8" + remedy);
         } catch (IllegalArgumentException e) {
             throw new RedisError("ERR " + e.getMessage());
         }
@@ -205,7 +240,6 @@ final class Command {
                 "other regions may have likes that this node has not seen; take likes back with SREM";
             case "set", "incr", "incrby", "decr", "decrby" -> "a count follows from its likes; use SADD and SREM";
             case "eval", "evalsha", "script" -> "SADD and SREM already count each user once, without a script";
-            case "smembers" -> "a post may have millions of likers; use SSCAN";
             case "wait" -> "a reply already waits for the disks of the region";
             case "publish" -> "the node publishes each changed count itself; use SUBSCRIBE likes:POST";
             case "watch" -> "regions write without asking each other, so no node can guard a key";

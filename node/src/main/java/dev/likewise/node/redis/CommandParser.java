@@ -1,145 +1,259 @@
 package dev.likewise.node.redis;
 
+import dev.likewise.node.api.TapRequest;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Cuts a client's bytes into commands. A command is a flat array of bulk strings, or one line of words. The parser
- * allocates only for bytes that have arrived, never for a length that a client claims. Beyond a limit it throws.
+ * Splits a client's bytes into commands. A command is a flat array of bulk strings, or one line of words. The parser
+ * allocates only for bytes that have arrived, never for a length that a client claims. It skips a command that exceeds
+ * a limit, so the connection remains usable.
  */
 final class CommandParser {
-    /** Also the longest line. The longest token fits. */
+    /** Also the longest inline command. */
     private static final int WORD_BYTES_MAX = 16 << 10;
-    /** A verb, a post and 10,000 users. */
-    private static final int WORDS_MAX = 10_002;
 
-    private static final int COMMAND_BYTES_MAX = 2 << 20;
     private static final int DIGITS_MAX = 9;
     private static final int USUAL_WORDS = 3;
     private static final int INCOMPLETE = -1;
-    private static final byte[] NOTHING = {};
 
     /** A web page can make a browser send a request to loopback, with commands in its body. */
     private static final Pattern HTTP = Pattern.compile("(?i)^(POST\\s|Host:)| HTTP/\\d\\.\\d$");
 
-    /** Between two reads: the start of an incomplete word or line. */
-    private byte[] bytes = NOTHING;
+    /** The size of the largest command. */
+    enum Limit {
+        /** A verb, a post and 10,000 users. */
+        AUTHENTICATED(10_002, 2 << 20, ": split it"),
+        /** {@code HELLO} with all its options and the longest token. */
+        UNAUTHENTICATED(10, 9 << 10, " before authentication: send AUTH first");
 
-    private int at;
+        private final int words;
+        private final int bytes;
+        private final String remedy;
+
+        Limit(int words, int bytes, String remedy) {
+            this.words = words;
+            this.bytes = bytes;
+            this.remedy = remedy;
+        }
+
+        private RedisError exceeded(int max, String unit) {
+            String code = this == AUTHENTICATED ? RedisError.TOO_LARGE : "NOAUTH";
+            return new RedisError(code + " a command may have at most " + max + " " + unit + remedy);
+        }
+    }
+
+    /** What the next byte belongs to. */
+    private enum State {
+        START,
+        INLINE,
+        ARRAY_LENGTH,
+        WORD_START,
+        WORD_LENGTH,
+        WORD,
+        WORD_END
+    }
+
+    private State state = State.START;
+    /** The complete words of the current command; {@code null} between commands and while one is skipped. */
     private List<String> words;
+    /** The start of a word or line whose end has not arrived; {@code null} without one. */
+    private StringBuilder partial;
+
     private int wordsMissing;
+    private int wordBytesMissing;
     private int commandBytes;
+    private int number;
+    private int digits;
+    private boolean afterCarriageReturn;
 
     /**
-     * Gives each complete command to the consumer, and keeps the rest.
+     * Consumes input up to the end of the next command. A command that exceeds a limit is returned as
+     * {@linkplain Command#rejected rejected} as soon as that is known, and later calls skip its remainder.
      *
-     * @throws RedisError if the bytes break the protocol; do not use the parser again then
+     * @return {@code null} if the input ends first
+     * @throws RedisError if the bytes violate the protocol; do not use the parser again then
      */
-    void parse(ByteBuf input, Consumer<List<String>> commands) {
-        int kept = bytes.length;
-        bytes = Arrays.copyOf(bytes, kept + input.readableBytes());
-        input.readBytes(bytes, kept, bytes.length - kept);
-        at = 0;
-        int parsed = 0;
-        while (at < bytes.length && nextPart()) {
-            parsed = at;
-            if (wordsMissing == 0 && !words.isEmpty()) {
-                commands.accept(words);
-                words = List.of();
+    Command next(ByteBuf input, Limit limit, TapRequest.Age age) {
+        while (input.isReadable()) {
+            RedisError exceeded = switch (state) {
+                case START -> start(input);
+                case INLINE -> inline(input, limit);
+                case ARRAY_LENGTH -> arrayLength(input, limit);
+                case WORD_START -> wordStart(input);
+                case WORD_LENGTH -> wordLength(input, limit);
+                case WORD -> word(input);
+                case WORD_END -> wordEnd(input);
+            };
+            if (exceeded != null) {
+                words = null;
+                return Command.rejected("", exceeded);
+            }
+            if (state == State.START && words != null) {
+                Command command = new Command(words, age);
+                words = null;
+                return command;
             }
         }
-        bytes = parsed == bytes.length ? NOTHING : Arrays.copyOfRange(bytes, parsed, bytes.length);
+        return null;
     }
 
-    /** The memory of an incomplete command, about. */
-    int bytesInMemory() {
-        return bytes.length + (wordsMissing == 0 ? 0 : commandBytes + Command.WORD_OVERHEAD_BYTES * words.size());
-    }
-
-    /** False if the part is incomplete. */
-    private boolean nextPart() {
-        if (wordsMissing > 0) {
-            return word();
-        }
-        return bytes[at] == '*' ? arrayHead() : line();
-    }
-
-    private boolean arrayHead() {
-        int length = length(WORDS_MAX, "invalid multibulk length");
-        if (length == INCOMPLETE) {
+    /** Frees the words of an incomplete array and skips its remainder. Returns false if there is no such array. */
+    boolean skipCommand() {
+        if (words == null) {
             return false;
         }
-        words = new ArrayList<>(USUAL_WORDS);
+        words = null;
+        partial = null;
+        return true;
+    }
+
+    /** The approximate memory of the incomplete command. */
+    int bytesInMemory() {
+        return (partial == null ? 0 : partial.capacity())
+                + (words == null ? 0 : commandBytes + Command.WORD_OVERHEAD_BYTES * words.size());
+    }
+
+    // Each of the following steps returns the error for a limit that the command exceeds, or null.
+
+    private RedisError start(ByteBuf input) {
+        if (input.getByte(input.readerIndex()) == '*') {
+            input.skipBytes(1);
+            state = State.ARRAY_LENGTH;
+        } else {
+            state = State.INLINE;
+        }
+        return null;
+    }
+
+    private RedisError arrayLength(ByteBuf input, Limit limit) {
+        int length = length(input, "invalid multibulk length");
+        if (length == INCOMPLETE) {
+            return null;
+        }
         wordsMissing = length;
         commandBytes = 0;
-        return true;
+        words = length == 0 ? null : new ArrayList<>(USUAL_WORDS);
+        state = length == 0 ? State.START : State.WORD_START;
+        return length > limit.words ? limit.exceeded(limit.words, "arguments") : null;
     }
 
-    private boolean word() {
-        if (bytes[at] != '$') {
-            throw RedisError.protocol("expected '$', got '" + (char) (bytes[at] & 0xff) + "'");
+    private RedisError wordStart(ByteBuf input) {
+        char type = (char) input.readUnsignedByte();
+        if (type != '$') {
+            throw RedisError.protocol("expected '$', got '" + type + "'");
         }
-        int length = length(Math.min(WORD_BYTES_MAX, COMMAND_BYTES_MAX - commandBytes), "invalid bulk length");
-        if (length == INCOMPLETE || bytes.length - at < length + 2) {
-            return false;
-        }
-        if (!isLineEnd(at + length)) {
-            throw RedisError.protocol("invalid bulk length");
-        }
-        words.add(new String(bytes, at, length, StandardCharsets.ISO_8859_1));
-        at += length + 2;
-        commandBytes += length;
-        wordsMissing--;
-        return true;
+        state = State.WORD_LENGTH;
+        return null;
     }
 
-    /** Reads a line like {@code $12}. */
-    private int length(int max, String error) {
-        int first = ++at;
-        int length = 0;
-        while (at < bytes.length && at - first < DIGITS_MAX && bytes[at] >= '0' && bytes[at] <= '9') {
-            length = length * 10 + bytes[at++] - '0';
+    private RedisError wordLength(ByteBuf input, Limit limit) {
+        int length = length(input, "invalid bulk length");
+        if (length == INCOMPLETE) {
+            return null;
         }
-        if (bytes.length - at < 2) {
-            return INCOMPLETE;
+        wordBytesMissing = length;
+        state = State.WORD;
+        if (words == null) {
+            return null;
         }
-        if (at == first || length > max || !isLineEnd(at)) {
+        if (length > WORD_BYTES_MAX && limit.bytes > WORD_BYTES_MAX) {
+            return RedisError.tooLarge("an argument may have at most " + WORD_BYTES_MAX + " bytes");
+        }
+        return length > limit.bytes - commandBytes ? limit.exceeded(limit.bytes, "bytes") : null;
+    }
+
+    private RedisError word(ByteBuf input) {
+        int arrived = Math.min(wordBytesMissing, input.readableBytes());
+        wordBytesMissing -= arrived;
+        if (words == null) {
+            input.skipBytes(arrived);
+        } else if (wordBytesMissing > 0) {
+            keep(input, arrived);
+        } else {
+            String word = complete(input, arrived);
+            words.add(word);
+            commandBytes += word.length();
+        }
+        state = wordBytesMissing > 0 ? State.WORD : State.WORD_END;
+        return null;
+    }
+
+    private RedisError wordEnd(ByteBuf input) {
+        if (endsLine(input.readByte(), "invalid bulk length")) {
+            state = --wordsMissing == 0 ? State.START : State.WORD_START;
+        }
+        return null;
+    }
+
+    /** Reads the digits and the line end after {@code *} or {@code $}. */
+    private int length(ByteBuf input, String error) {
+        while (input.isReadable()) {
+            byte next = input.readByte();
+            if (next >= '0' && next <= '9' && digits < DIGITS_MAX && !afterCarriageReturn) {
+                number = number * 10 + next - '0';
+                digits++;
+            } else if (digits == 0) {
+                throw RedisError.protocol(error);
+            } else if (endsLine(next, error)) {
+                int length = number;
+                number = 0;
+                digits = 0;
+                return length;
+            }
+        }
+        return INCOMPLETE;
+    }
+
+    /** Takes one of the two bytes of a line end, and returns whether it was the second. */
+    private boolean endsLine(byte next, String error) {
+        if (next != (afterCarriageReturn ? '\n' : '\r')) {
             throw RedisError.protocol(error);
         }
-        at += 2;
-        return length;
-    }
-
-    private boolean isLineEnd(int index) {
-        return bytes[index] == '\r' && bytes[index + 1] == '\n';
+        afterCarriageReturn = !afterCarriageReturn;
+        return !afterCarriageReturn;
     }
 
     /** Reads an inline command, as health checks send it. */
-    private boolean line() {
-        int end = at;
-        while (end < bytes.length && bytes[end] != '\n') {
-            end++;
+    private RedisError inline(ByteBuf input, Limit limit) {
+        int beforeEnd = input.bytesBefore((byte) '\n');
+        int arrived = beforeEnd < 0 ? input.readableBytes() : beforeEnd;
+        int max = Math.min(WORD_BYTES_MAX, limit.bytes);
+        if (arrived > max - (partial == null ? 0 : partial.length())) {
+            throw RedisError.protocol("too big inline request (the limit is " + max + " bytes)");
         }
-        if (end - at > WORD_BYTES_MAX) {
-            throw RedisError.protocol("too big inline request");
+        if (beforeEnd < 0) {
+            keep(input, arrived);
+            return null;
         }
-        if (end == bytes.length) {
-            return false;
-        }
-        String line = new String(bytes, at, end - at, StandardCharsets.ISO_8859_1).strip();
+        String line = complete(input, arrived).strip();
+        input.skipBytes(1);
         if (HTTP.matcher(line).find()) {
             throw RedisError.protocol("this port does not speak HTTP");
         }
         if (line.contains("\"") || line.contains("'")) {
             throw RedisError.protocol("quotes in an inline request are not supported");
         }
-        words = line.isEmpty() ? List.of() : List.of(line.split("\\s+"));
-        at = end + 1;
-        return true;
+        words = line.isEmpty() ? null : List.of(line.split("\\s+"));
+        state = State.START;
+        return words != null && words.size() > limit.words ? limit.exceeded(limit.words, "arguments") : null;
+    }
+
+    private void keep(ByteBuf input, int length) {
+        if (partial == null) {
+            partial = new StringBuilder(length);
+        }
+        partial.append(input.readCharSequence(length, StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns what was kept, followed by the next bytes. */
+    private String complete(ByteBuf input, int length) {
+        String end = input.readString(length, StandardCharsets.ISO_8859_1);
+        String whole = partial == null ? end : partial.append(end).toString();
+        partial = null;
+        return whole;
     }
 }

@@ -10,7 +10,7 @@ record Glob(String pattern) {
 
     Glob {
         if (pattern.length() > BYTES_MAX) {
-            throw new RedisError("ERR pattern: " + pattern.length() + " bytes (expected: at most " + BYTES_MAX + ")");
+            throw RedisError.tooLarge("a pattern may have at most " + BYTES_MAX + " bytes");
         }
     }
 

@@ -23,30 +23,35 @@ final class Handshake {
     /** Clients choose their commands by this version. */
     private static final String REDIS_VERSION = "7.0.0";
 
+    private static final int NAME_BYTES_MAX = 256;
+
     private static final Caller TRUSTED = new Caller(null, Set.of(), true);
 
     private final Services services;
     private final RedisConnection connection;
     private final Replies replies;
+    private final ConnectionBudget budget;
     private final long id;
     private Caller caller;
     private String name;
 
-    Handshake(Services services, RedisConnection connection, Replies replies, long id) {
+    Handshake(Services services, RedisConnection connection, Replies replies, ConnectionBudget budget, long id) {
         this.services = services;
         this.connection = connection;
         this.replies = replies;
+        this.budget = budget;
         this.id = id;
         reset();
     }
 
     void reset() {
-        caller = usesTokens() ? Caller.ANONYMOUS : TRUSTED;
+        caller = usesTokens(services) ? Caller.ANONYMOUS : TRUSTED;
         name = null;
         replies.setVersion(2);
     }
 
-    private boolean usesTokens() {
+    /** Without tokens the port listens on loopback only, and trusts every client. */
+    static boolean usesTokens(Services services) {
         return services.credentials() instanceof BearerCredentials;
     }
 
@@ -72,17 +77,23 @@ final class Handshake {
         if (command.size() > 3) {
             throw RedisError.syntax();
         }
+        if (command.size() == 2 && !usesTokens(services)) {
+            throw new RedisError("ERR AUTH <password> called without any password configured for the default user."
+                    + " Are you sure your configuration is correct?");
+        }
         authenticate(command.word(command.size() - 1), () -> Replies.Status.OK);
     }
 
     private void authenticate(String token, Supplier<Object> reply) {
-        if (!usesTokens()) {
-            throw new RedisError("ERR AUTH <password> called without any password configured for the default user."
-                    + " Are you sure your configuration is correct?");
+        if (!usesTokens(services)) {
+            // As in Redis, the default user without a password accepts any.
+            replies.add(reply.get());
+            return;
         }
         connection.await(() -> services.credentials().identify(token, connection, found -> {
             if (found.has(SCOPE)) {
                 caller = found;
+                budget.authenticated();
                 connection.resume(reply.get());
             } else {
                 connection.resume(new RedisError("WRONGPASS the token lacks the scope " + SCOPE));
@@ -136,6 +147,9 @@ final class Handshake {
     }
 
     private static String checkedName(String name) {
+        if (name.length() > NAME_BYTES_MAX) {
+            throw RedisError.tooLarge("a client name may have at most " + NAME_BYTES_MAX + " bytes");
+        }
         if (!name.matches("[!-~]*")) {
             throw new RedisError("ERR Client names cannot contain spaces, newlines or special characters.");
         }
@@ -193,7 +207,8 @@ final class Handshake {
             case CONNECTION -> "fast";
         };
         int key = verb.kind == Command.Kind.WRITE || verb.kind == Command.Kind.QUERY ? 1 : 0;
-        return List.of(verb.label(), verb.arity, List.of(flag), key, verb == Verb.MGET ? -1 : key, key, List.of());
+        int lastKey = verb == Verb.MGET || verb == Verb.EXISTS || verb == Verb.SINTER ? -1 : key;
+        return List.of(verb.label(), verb.arity, List.of(flag), key, lastKey, key, List.of());
     }
 
     String info(Command command) {

@@ -36,14 +36,12 @@ final class Publisher implements CountWatch, AutoCloseable {
     static final int CHANGED_POSTS_MAX = 100_000;
 
     /** The patterns of all clients together. Each is tried on each changed post. Further ones get an error. */
-    private static final int PATTERNS_MAX = 256;
+    static final int PATTERNS_MAX = 256;
 
     /** One message. All subscribers share it. */
     record Count(String channel, String text) {}
 
-    /** One permit for each channel that a client may still subscribe to. */
-    final Semaphore channelRoom;
-
+    /** One permit for each pattern that a client may still subscribe to. */
     final Semaphore patternRoom = new Semaphore(PATTERNS_MAX);
 
     private final LikeReader reader;
@@ -56,7 +54,6 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     Publisher(LikeReader reader, LiveSettings settings) {
         this.reader = reader;
-        this.channelRoom = new Semaphore(settings.watchedMax());
         ticker.scheduleWithFixedDelay(this::tick, settings.tickMillis(), settings.tickMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -122,7 +119,9 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     private void publish() {
         if (overflowed.getAndSet(false)) {
-            byPattern.forEach(Subscriber::disconnect);
+            RedisError error = RedisError.tooLarge("patterns follow at most " + CHANGED_POSTS_MAX
+                    + " changed posts in one live-tick, so counts were missed: subscribe again");
+            byPattern.forEach(subscriber -> subscriber.disconnect(error));
         }
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();

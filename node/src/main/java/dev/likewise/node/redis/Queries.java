@@ -9,16 +9,20 @@ import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.server.Caller;
 import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /** The commands that read counts and likers. A hidden count stays hidden, as by HTTP. Safe for all threads. */
 final class Queries {
-    /** The most likers in one reply. {@code SRANDMEMBER} draws from this many. */
+    /** The most likers in one read. {@code SRANDMEMBER} draws from this many. */
     private static final int LIKERS_MAX = 1_000;
+    /** The most likers that {@code SMEMBERS} or {@code SINTER} reads, over all its posts. */
+    private static final int WHOLE_SETS_MAX = 10_000;
 
     private static final int PAGE_DEFAULT = 10;
     /** Beyond this number the node forgets the oldest cursor, and its scan gets an error. */
@@ -50,7 +54,16 @@ final class Queries {
                 case SMISMEMBER -> liked(command, reader);
                 case SCARD -> count(command.post(1), reader).orElseThrow(Queries::hidden);
                 case GET -> countText(command.post(1), reader);
-                case MGET -> countTexts(command, reader);
+                case MGET ->
+                    countedPosts(command, reader).stream()
+                            .map(post -> countText(post, reader))
+                            .toList();
+                case EXISTS ->
+                    countedPosts(command, reader).stream()
+                            .filter(post -> exists(post, reader))
+                            .count();
+                case TYPE -> exists(command.post(1), reader) ? Replies.Status.SET : Replies.Status.NONE;
+                case SMEMBERS, SINTER -> intersection(command, caller, reader);
                 case SRANDMEMBER -> draw(command, caller, reader);
                 case SSCAN -> scan(command, caller, reader);
                 default -> throw new IllegalStateException("invariant broken: no query: " + command.verb());
@@ -73,12 +86,21 @@ final class Queries {
         return reader.isHidden(post.id(), null) ? Optional.empty() : Optional.of(count);
     }
 
-    private static List<String> countTexts(Command command, LikeReader reader) {
-        List<String> posts = IntStream.range(1, command.size())
-                .mapToObj(i -> command.post(i).id())
-                .toList();
-        reader.expect(posts, Relation.LIKE, Relation.HIDES_COUNT);
-        return posts.stream().map(post -> countText(Subject.post(post), reader)).toList();
+    /** A post with a hidden count always exists, because anything else would reveal whether the count is 0. */
+    private static boolean exists(Subject post, LikeReader reader) {
+        return count(post, reader).map(count -> count > 0).orElse(true);
+    }
+
+    /** The arguments of a command that names only posts. */
+    private static List<Subject> posts(Command command) {
+        return IntStream.range(1, command.size()).mapToObj(command::post).toList();
+    }
+
+    /** As {@link #posts}, and lets a gateway fetch their counts together. */
+    private static List<Subject> countedPosts(Command command, LikeReader reader) {
+        List<Subject> posts = posts(command);
+        reader.expect(posts.stream().map(Subject::id).toList(), Relation.LIKE, Relation.HIDES_COUNT);
+        return posts;
     }
 
     /** {@code null} if the count is hidden. */
@@ -100,6 +122,41 @@ final class Queries {
             throw hidden();
         }
         return found.stream().map(liker -> Command.wordOf(liker.member())).toList();
+    }
+
+    private Set<String> intersection(Command command, Caller caller, LikeReader reader) {
+        Set<String> common = null;
+        int left = WHOLE_SETS_MAX;
+        for (Subject post : posts(command)) {
+            Set<String> likers = allLikers(post, left, caller, reader);
+            left -= likers.size();
+            if (common != null) {
+                likers.retainAll(common);
+            }
+            common = likers;
+            if (common.isEmpty()) {
+                break;
+            }
+        }
+        return common;
+    }
+
+    /** Reads in pages, because a cell returns at most one page for each call of a gateway. */
+    private Set<String> allLikers(Subject post, int max, Caller caller, LikeReader reader) {
+        Set<String> all = new LinkedHashSet<>();
+        String after = "";
+        while (true) {
+            List<String> page = likers(new Position(post, after), LIKERS_MAX, caller, reader);
+            all.addAll(page);
+            if (all.size() > max) {
+                throw RedisError.tooLarge(
+                        "SMEMBERS and SINTER read at most " + WHOLE_SETS_MAX + " likers: use SSCAN or SMISMEMBER");
+            }
+            if (page.size() < LIKERS_MAX) {
+                return all;
+            }
+            after = Command.id("user", page.get(page.size() - 1));
+        }
     }
 
     private Object draw(Command command, Caller caller, LikeReader reader) {

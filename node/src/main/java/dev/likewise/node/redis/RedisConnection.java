@@ -1,6 +1,7 @@
 package dev.likewise.node.redis;
 
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.Awaiting;
@@ -9,9 +10,9 @@ import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.redis.Command.Verb;
+import dev.likewise.node.redis.CommandParser.Limit;
 import dev.likewise.node.security.SafeLog;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -21,11 +22,9 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -37,87 +36,75 @@ import org.slf4j.LoggerFactory;
  * Runs the commands of one client in order. Writes that follow each other run together. Every other command runs
  * alone, after the writes before it are durable. So a read sees all earlier writes of its connection, and no later one.
  *
- * <p>While many commands wait, the connection reads no more, and TCP slows the client down. Runs on the event loop.
+ * <p>While commands wait for the node, the connection stops reading, and TCP slows the client down. While they wait for
+ * the client to read its replies, that would be a deadlock, because many clients write a whole pipeline before they
+ * read. The connection then keeps reading, within its budget. Runs on the event loop.
  */
 final class RedisConnection extends ChannelInboundHandlerAdapter implements Awaiting {
     private static final Logger LOG = LoggerFactory.getLogger(RedisConnection.class);
 
-    /** After this many bytes without a valid token the connection reads no more. */
-    private static final int UNAUTHENTICATED_BYTES_MAX = 32 << 10;
     /** The connection ends with this many wrong tokens, because a check can take milliseconds. */
     private static final int WRONG_TOKENS_MAX = 3;
-    /** After this many bytes the connection reads no more, until all waiting commands have started. */
-    private static final int WAITING_BYTES_MAX = 32 << 10;
     /** The connection ends with this many commands in a row without a valid token. */
     private static final int UNAUTHENTICATED_COMMANDS_MAX = 100;
-
-    /** Bytes are parsed in such pieces, and only when needed: as commands they can take 50 times the memory. */
-    private static final int PIECE_BYTES = 512;
-
-    /** What a waiting read takes beside its bytes. */
-    private static final int READ_OVERHEAD_BYTES = 128;
-
-    /** Commands up to this size need no room in the node's limit, so large ones cannot keep them out. */
-    private static final int FREE_BYTES = 64 << 10;
+    /** How many bytes the connection reads ahead of the commands that wait for the node. */
+    private static final int READ_AHEAD_BYTES = 32 << 10;
+    /** After this many commands the event loop serves its other connections. */
+    private static final int COMMANDS_PER_TURN = 4_096;
 
     /** A query with more words goes to a read thread at once, so that it cannot hold up the event loop. */
     private static final int LOOP_WORDS_MAX = 256;
 
     private static final long LINGER_MILLIS = 250;
     private static final long CHECK_MILLIS = 1_000;
+    /** A client that reads nothing for this long, while the connection reads nothing either, is blocked in a write. */
+    private static final long DEADLOCK_MILLIS = 2_000;
 
     private static final Set<Verb> WITHOUT_TOKEN = EnumSet.of(Verb.AUTH, Verb.HELLO, Verb.QUIT, Verb.RESET);
     private static final Set<Verb> WHILE_SUBSCRIBED = EnumSet.of(Verb.PING, Verb.QUIT, Verb.RESET);
     private static final Set<Verb> NEVER_QUEUED =
             EnumSet.of(Verb.MULTI, Verb.EXEC, Verb.DISCARD, Verb.QUIT, Verb.RESET);
 
-    /** The bytes of one read. They are on the heap, and need no release. */
-    private record Read(ByteBuf bytes, TapRequest.Age age) {}
-
     private final RedisServer server;
     private final Services services;
     private final SocketChannel channel;
+    private final ConnectionBudget budget;
+    private final CommandQueue queue = new CommandQueue();
     private final Replies replies;
     private final Handshake handshake;
     private final Writes writes;
     private final Subscriber subscriber;
     private final Future<?> checks;
 
-    private final Queue<Read> unparsed = new ArrayDeque<>();
-    private final Queue<Command> waiting = new ArrayDeque<>();
-    /** The rest of a transaction after {@code EXEC}. It runs even if the client leaves, or its token expires. */
-    private final Queue<Command> executing = new ArrayDeque<>();
     /** {@code null} outside {@code MULTI}. */
     private Transaction transaction;
-    /** The reply after all others, if the client has broken the protocol or a limit. */
+    /** The rest of a transaction after {@code EXEC}, or {@code null}. It runs even if the client leaves. */
+    private Transaction executing;
+    /** The reply after all others, if the client has violated the protocol or a limit. */
     private RedisError lastError;
 
     /** A command waits for another thread. */
     private boolean awaiting;
 
-    private CommandParser parser = new CommandParser();
-    private long executingBytes;
-    private long heldBytes;
+    private long awaitingBytes;
     private boolean inExecReply;
     private boolean advanceQueued;
     private boolean inputEnded;
     private boolean outputEnded;
-    private int waitingBytes;
-    private int unauthenticatedBytes;
     private int unauthenticatedCommands;
     private int wrongTokens;
-    private long idleMillis;
     private long unreadMillis;
     private long unauthenticatedMillis;
 
-    RedisConnection(RedisServer server, SocketChannel channel, long id) {
+    RedisConnection(RedisServer server, SocketChannel channel, ConnectionBudget budget, long id) {
         this.server = server;
         this.services = server.services;
         this.channel = channel;
+        this.budget = budget;
         replies = new Replies(channel);
-        handshake = new Handshake(services, this, replies, id);
+        handshake = new Handshake(services, this, replies, budget, id);
         writes = new Writes(server.taps, services, this);
-        subscriber = new Subscriber(server.publisher, services.counters(), this, replies);
+        subscriber = new Subscriber(server.publisher, services.counters(), this, replies, budget.subscriptions);
         checks = executor()
                 .scheduleWithFixedDelay(this::checkDeadlines, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -132,14 +119,14 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         ByteBuf bytes = (ByteBuf) message;
         try {
             if (!inputEnded) {
-                waitingBytes += bytes.readableBytes() + READ_OVERHEAD_BYTES;
-                unauthenticatedBytes = handshake.isAuthenticated() ? 0 : unauthenticatedBytes + bytes.readableBytes();
                 TapRequest.Age age = new TapRequest.Age(0, server.http.readAfter(executor()), System.nanoTime());
-                unparsed.add(new Read(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)), age));
-                regulateReading();
+                queue.add(bytes, age, commandLimit());
             }
         } finally {
             bytes.release();
+        }
+        if (queue.unparsedBytes() > READ_AHEAD_BYTES || !handshake.isAuthenticated()) {
+            advance();
         }
     }
 
@@ -156,9 +143,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             runWaiting();
             writes.submit();
         } while (writes.answer(replies));
-        limitMemory();
+        if (queue.protocolError() != null && lastError == null) {
+            endInput(queue.protocolError());
+        }
         // A message must not land inside the reply to EXEC.
-        inExecReply &= !executing.isEmpty() || !writes.isEmpty() || awaiting;
+        inExecReply &= executing != null || !writes.isEmpty() || awaiting;
         if (!inExecReply && handshake.isAuthenticated()) {
             subscriber.push();
         }
@@ -166,7 +155,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             endOutput();
         }
         replies.flush();
-        regulateReading();
+        chargeMemory();
+        // With epoll, resuming a socket whose input has ended would throw.
+        if (!channel.isInputShutdown()) {
+            channel.config().setAutoRead(wantsInput());
+        }
     }
 
     /** Calls {@link #advance} once, after the running task of the event loop. */
@@ -180,91 +173,115 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         }
     }
 
+    /** Calls {@link #advance} after the event loop has read from its other connections, which a mere task would precede. */
+    void advanceLater() {
+        executor().schedule(this::advanceSoon, 0, TimeUnit.NANOSECONDS);
+    }
+
     private boolean isIdle() {
-        return unparsed.isEmpty() && waiting.isEmpty() && executing.isEmpty() && writes.isEmpty() && !awaiting;
+        return queue.isEmpty() && executing == null && writes.isEmpty() && !awaiting;
     }
 
-    private void regulateReading() {
-        if (unparsed.isEmpty() && waiting.isEmpty()) {
-            waitingBytes = 0;
-        }
-        boolean full = waitingBytes > WAITING_BYTES_MAX
-                || (unauthenticatedBytes > UNAUTHENTICATED_BYTES_MAX && !handshake.isAuthenticated());
-        // With epoll, resuming a socket whose input has ended would throw.
-        if (channel.config().isAutoRead() == full && !channel.isInputShutdown()) {
-            channel.config().setAutoRead(!full);
-        }
+    private Limit commandLimit() {
+        return handshake.isAuthenticated() ? Limit.AUTHENTICATED : Limit.UNAUTHENTICATED;
     }
 
-    /** The waiting commands; at least one, if the bytes of one have arrived. */
-    private Queue<Command> parsed() {
-        try {
-            while (waiting.isEmpty() && !unparsed.isEmpty()) {
-                Read read = unparsed.element();
-                ByteBuf piece = read.bytes()
-                        .readSlice(Math.min(PIECE_BYTES, read.bytes().readableBytes()));
-                parser.parse(piece, words -> waiting.add(new Command(words, read.age())));
-                if (!read.bytes().isReadable()) {
-                    unparsed.remove();
-                }
+    private boolean wantsInput() {
+        if (inputEnded || queue.unparsedBytes() == 0) {
+            return true;
+        }
+        return handshake.isAuthenticated()
+                && (queue.unparsedBytes() <= READ_AHEAD_BYTES
+                        || (!replies.hasRoom() && queue.unparsedBytes() < budget.unusedCommandBytes()));
+    }
+
+    private long commandBytes() {
+        return queue.bytesInMemory()
+                + (transaction == null ? 0 : transaction.bytesInMemory())
+                + (executing == null ? 0 : executing.bytesInMemory())
+                + awaitingBytes
+                + writes.bytesInMemory();
+    }
+
+    /** Charges all that the connection holds, and frees what the budget does not cover. */
+    private void chargeMemory() {
+        Optional<Rejection> rejection = budget.commands.resize(commandBytes());
+        if (rejection.isPresent()) {
+            RedisError error = RedisError.of(rejection.get());
+            rejectWaiting(error);
+            if (budget.commands.resize(commandBytes()).isPresent()) {
+                disconnect(error);
+            } else {
+                advanceSoon();
             }
-        } catch (RedisError e) {
-            services.counters().redis().dropped().increment();
-            lastError = e;
-            inputEnded = true;
-            unparsed.clear();
         }
-        return waiting;
+        // Counts that merely wait for their turn are shared with the other subscribers, and leave within milliseconds.
+        boolean blocked = !replies.hasRoom() || inExecReply || !handshake.isAuthenticated();
+        long unsent = replies.bytesInMemory() + (blocked ? subscriber.bytesInMemory() : 0);
+        if (budget.replies.resize(channel.isActive() ? unsent : 0).isPresent()) {
+            drop();
+        }
     }
 
-    /** Ends this connection if its commands grow while those of all connections exceed the node's limit. */
-    private void limitMemory() {
-        long bytes = parser.bytesInMemory()
-                + (waiting.isEmpty() ? 0 : waiting.element().bytesInMemory())
-                + (executing.isEmpty() ? 0 : executingBytes)
-                + (transaction == null ? 0 : transaction.bytesInMemory());
-        long growth = Math.max(0, bytes - FREE_BYTES) - heldBytes;
-        heldBytes += growth;
-        if (growth != 0
-                && server.heldBytes.addAndGet(growth) > server.http.limits().bodiesBytesMax()
-                && growth > 0) {
-            services.counters().redis().dropped().increment();
-            discardInput();
-            lastError = new RedisError("TRYAGAIN too many large commands and transactions are on their way");
-            limitMemory();
+    private void rejectWaiting(RedisError error) {
+        queue.rejectAll(error, commandLimit());
+        if (transaction != null) {
+            transaction.abort(error);
         }
     }
 
     private void runWaiting() {
-        while (!awaiting && replies.hasRoom()) {
-            boolean admitted = !executing.isEmpty();
-            Queue<Command> from = admitted ? executing : parsed();
-            Command command = from.peek();
-            if (command == null) {
+        for (int started = 0; !awaiting && replies.hasRoom(); started++) {
+            if (started == COMMANDS_PER_TURN) {
+                advanceLater();
                 return;
             }
-            boolean write = command.isWrite()
-                    && (admitted || (transaction == null && !onlyListens() && handshake.isAuthenticated()));
-            if (write ? !writes.hasRoom() : !writes.isEmpty()) {
+            if (!runNext()) {
                 return;
-            }
-            from.remove();
-            idleMillis = 0;
-            if (!admitted) {
-                services.counters().redis().commands().increment();
-            }
-            if (write) {
-                writes.add(command);
-            } else {
-                runAlone(command, admitted);
-            }
-            unauthenticatedCommands =
-                    write || admitted || handshake.isAuthenticated() ? 0 : unauthenticatedCommands + 1;
-            if (unauthenticatedCommands == UNAUTHENTICATED_COMMANDS_MAX) {
-                services.counters().redis().dropped().increment();
-                discardInput();
             }
         }
+    }
+
+    /** Returns false if there is no command, or if it must wait for earlier writes. */
+    private boolean runNext() {
+        boolean admitted = executing != null;
+        Command command = admitted ? executing.peek() : queue.peek(commandLimit());
+        if (command == null) {
+            return false;
+        }
+        boolean write = command.isWrite()
+                && (admitted || (transaction == null && !onlyListens() && handshake.isAuthenticated()));
+        if (write ? !writes.hasRoom() : !writes.isEmpty()) {
+            return false;
+        }
+        Optional<Rejection> rejection = command.rejection() == null
+                ? budget.commands.reserve(commandBytes() + (write ? Writes.bytesFor(command) : 0))
+                : Optional.empty();
+        if (rejection.isPresent() && !writes.isEmpty()) {
+            return false;
+        }
+        if (admitted) {
+            executing = executing.remove() ? executing : null;
+        } else if (rejection.isPresent()) {
+            rejectWaiting(RedisError.of(rejection.get()));
+            return true;
+        } else {
+            queue.remove();
+            services.counters().redis().commands().increment();
+        }
+        if (rejection.isPresent()) {
+            replies.add(RedisError.of(rejection.get()));
+        } else if (write) {
+            writes.add(command);
+        } else {
+            runAlone(command, admitted);
+        }
+        unauthenticatedCommands = write || admitted || handshake.isAuthenticated() ? 0 : unauthenticatedCommands + 1;
+        if (unauthenticatedCommands == UNAUTHENTICATED_COMMANDS_MAX) {
+            disconnect(new RedisError("NOAUTH closing the connection after " + UNAUTHENTICATED_COMMANDS_MAX
+                    + " commands without a valid token"));
+        }
+        return true;
     }
 
     /** Version 2 of the protocol cannot tell messages from replies, so a subscriber may send few commands. */
@@ -273,6 +290,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     }
 
     private void runAlone(Command command, boolean admitted) {
+        if (command.rejection() != null) {
+            reject(command);
+            return;
+        }
         try {
             Verb verb = command.verb();
             if (!admitted && !WITHOUT_TOKEN.contains(verb)) {
@@ -291,18 +312,31 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             }
         } catch (RedisError e) {
             replies.add(e);
-            if (command.option(0).equals("exec")) {
+            if (command.is(Verb.EXEC)) {
                 transaction = null;
             } else if (transaction != null) {
-                transaction.spoil();
+                transaction.abort();
             }
+        }
+    }
+
+    /** The commands that follow a rejected {@code MULTI} must not run on their own, so it begins an aborted transaction. */
+    private void reject(Command command) {
+        replies.add(command.rejection());
+        if (command.is(Verb.EXEC) || command.is(Verb.DISCARD)) {
+            transaction = null;
+        } else if (command.is(Verb.MULTI) && transaction == null) {
+            transaction = new Transaction();
+        }
+        if (transaction != null) {
+            transaction.abort(command.rejection());
         }
     }
 
     private void run(Command command) {
         switch (command.verb()) {
             case SADD, SREM -> writes.add(command);
-            case SISMEMBER, SMISMEMBER, SCARD, SRANDMEMBER, SSCAN, GET, MGET -> query(command);
+            case SISMEMBER, SMISMEMBER, SCARD, SRANDMEMBER, SSCAN, SMEMBERS, SINTER, EXISTS, TYPE, GET, MGET -> query(command);
             case SUBSCRIBE, PSUBSCRIBE -> {
                 requireJoined();
                 subscriber.run(command);
@@ -323,9 +357,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             }
             case EXEC -> {
                 Transaction ended = endTransaction(command);
-                executing.addAll(ended.commands(command));
-                executingBytes = ended.bytesInMemory();
-                replies.beginArray(executing.size());
+                int commands = ended.execute(command);
+                executing = commands == 0 ? null : ended;
+                replies.beginArray(commands);
                 inExecReply = true;
             }
             case DISCARD -> {
@@ -373,6 +407,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
 
     private void query(Command command) {
         requireJoined();
+        awaitingBytes = command.bytesInMemory();
         Caller caller = handshake.caller();
         Consumer<LikeReader> read = reader -> resume(server.queries.reply(command, caller, reader));
         if (command.size() > LOOP_WORDS_MAX) {
@@ -392,6 +427,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     void resume(Object reply) {
         if (executor().inEventLoop()) {
             awaiting = false;
+            awaitingBytes = 0;
             replies.add(reply);
             advanceSoon();
         } else {
@@ -404,19 +440,32 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         services.counters().sheds().count(problem.shed());
         // Tokens are refused on the event loop only.
         if (problem.type() == ProblemType.UNAUTHORIZED && ++wrongTokens == WRONG_TOKENS_MAX) {
-            services.counters().redis().dropped().increment();
-            discardInput();
+            disconnect(new RedisError("NOAUTH closing the connection after " + WRONG_TOKENS_MAX + " wrong tokens"));
         }
         resume(RedisError.of(problem));
     }
 
     private void discardInput() {
         inputEnded = true;
-        lastError = null;
-        unparsed.clear();
-        waiting.clear();
-        parser = new CommandParser();
+        queue.clear();
         transaction = null;
+    }
+
+    /** Reads no more commands. The error is the last reply before the connection closes. */
+    private void endInput(RedisError error) {
+        services.counters().redis().dropped().increment();
+        inputEnded = true;
+        lastError = error;
+    }
+
+    /** As {@link #endInput}, and discards the commands that have not started and the unsent counts. */
+    void disconnect(RedisError error) {
+        if (lastError == null && !outputEnded) {
+            endInput(error);
+            advanceSoon();
+        }
+        discardInput();
+        subscriber.clear();
     }
 
     /** Closes the output first. A full close would answer further bytes with a reset, which can destroy replies. */
@@ -438,22 +487,31 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
         });
     }
 
-    /** Closes at once, because the client is beyond a limit. */
-    void drop() {
-        services.counters().redis().dropped().increment();
+    /** Closes at once and without an error, which a client that does not read would not receive. */
+    private void drop() {
+        if (lastError == null && channel.isActive()) {
+            services.counters().redis().dropped().increment();
+        }
         channel.close();
     }
 
     private void checkDeadlines() {
         Timeouts timeouts = server.http.timeouts();
-        idleMillis = isIdle() && subscriber.subscriptions() == 0 ? idleMillis + CHECK_MILLIS : 0;
         unreadMillis = outputEnded || !channel.isWritable() ? unreadMillis + CHECK_MILLIS : 0;
         unauthenticatedMillis = handshake.isAuthenticated() ? 0 : unauthenticatedMillis + CHECK_MILLIS;
-        if (unreadMillis > timeouts.writeMillis() || unauthenticatedMillis > timeouts.requestMillis()) {
+        if (unreadMillis > timeouts.writeMillis()) {
             drop();
-        } else if (idleMillis > timeouts.idleMillis()) {
-            channel.close();
+            return;
         }
+        if (unauthenticatedMillis > timeouts.requestMillis()) {
+            disconnect(new RedisError("NOAUTH closing the connection after " + timeouts.requestMillis()
+                    + " ms without a valid token (http-request-timeout)"));
+        } else if (unreadMillis > DEADLOCK_MILLIS && !wantsInput()) {
+            rejectWaiting(RedisError.tooLarge("a pipeline whose replies are not read may take half of the free"
+                    + " bodies-bytes-max, now " + queue.unparsedBytes() + " bytes: send it in parts"));
+        }
+        // Returns the memory of the replies that have left meanwhile, and resumes reading if the budget allows it.
+        advance();
     }
 
     @Override
@@ -491,53 +549,5 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
             SafeLog.warn(LOG, "A Redis connection failed", cause);
         }
         ctx.close();
-    }
-
-    /**
-     * {@code MULTI} to {@code EXEC}. Nothing runs before {@code EXEC}, and nothing runs if one command was refused. Then
-     * the commands run like a pipeline: other clients are not kept out. Runs on the event loop.
-     */
-    private static final class Transaction {
-        /** Memory for the queued commands. A larger transaction is discarded. */
-        private static final int BYTES_MAX = 8 << 20;
-
-        private final List<Command> queued = new ArrayList<>();
-        private long bytes;
-        private boolean spoiled;
-
-        /** @throws RedisError if the command cannot run; call {@link #spoil} then */
-        void add(Command command) {
-            Verb verb = command.verb();
-            if (verb.kind == Command.Kind.SUBSCRIPTION || verb == Verb.HELLO || verb == Verb.AUTH) {
-                throw new RedisError("ERR Command not allowed inside a transaction");
-            }
-            if (command.isWrite()) {
-                // Checks the ids now, while no other command has run.
-                command.likes();
-            }
-            bytes += command.bytesInMemory();
-            if (bytes > BYTES_MAX) {
-                throw new RedisError("ERR the transaction is too large: send it in parts, or as a pipeline");
-            }
-            queued.add(command);
-        }
-
-        long bytesInMemory() {
-            return Math.min(bytes, BYTES_MAX);
-        }
-
-        void spoil() {
-            spoiled = true;
-        }
-
-        /** The commands to run. They are as old as {@code EXEC}, because the client has decided only then. */
-        List<Command> commands(Command exec) {
-            if (spoiled) {
-                throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
-            }
-            return queued.stream()
-                    .map(command -> new Command(command.wordsFrom(0), exec.age()))
-                    .toList();
-        }
     }
 }

@@ -2,6 +2,8 @@ package dev.likewise.node.redis;
 
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.likes.Services;
@@ -10,30 +12,35 @@ import dev.likewise.node.http.server.HttpServer;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The port of the Redis protocol. It shares the event loops, read threads, tokens, certificate and timeouts of the
- * public HTTP port. So start it after {@link NodeHttp}, and close it before. Safe for all threads.
+ * The port of the Redis protocol. It shares the event loops, read threads, tokens, certificate, timeouts and
+ * budgets of the public HTTP port. So start it after {@link NodeHttp}, and close it before. Safe for all threads.
  */
 public final class RedisServer implements AutoCloseable {
     /** The event that tells a connection to read no more commands. */
     static final Object DRAIN = new Object();
+
+    /** Below the idle timeouts of cloud load balancers and NAT gateways, of which the shortest is four minutes. */
+    private static final int KEEPALIVE_IDLE_SECONDS = 120;
+
+    private static final int KEEPALIVE_INTERVAL_SECONDS = 30;
+    private static final int KEEPALIVE_PROBES = 4;
 
     final Taps taps;
     final HttpServer http;
     final Services services;
     final Queries queries;
     final Publisher publisher;
-
-    /** The memory of the large commands and transactions of all connections, about. */
-    final AtomicLong heldBytes = new AtomicLong();
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final AtomicLong lastId = new AtomicLong();
@@ -63,25 +70,42 @@ public final class RedisServer implements AutoCloseable {
 
     private void accept(SocketChannel channel) {
         RedisCounters counters = services.counters().redis();
-        if (connections.size() >= http.limits().connectionsMax()) {
+        Client client = Handshake.usesTokens(services)
+                ? http.budgets().clientOf(channel.remoteAddress().getAddress())
+                : Client.TRUSTED;
+        ConnectionBudget budget = new ConnectionBudget(http.budgets(), client);
+        Optional<Rejection> rejection = budget.open();
+        if (rejection.isPresent()) {
             counters.dropped().increment();
             if (http.tls().isEmpty()) {
-                channel.writeAndFlush(
-                        ByteBufUtil.writeAscii(channel.alloc(), "-ERR max number of clients reached\r\n"));
+                // Client libraries recognize the first words.
+                String error = "-ERR max number of clients reached: " + rejection.get().message() + "\r\n";
+                channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), error));
             }
             channel.close();
             return;
         }
-        // A subscriber may be silent for ever, so only the kernel can find out that its machine is gone.
-        channel.config().setKeepAlive(true);
+        channel.closeFuture().addListener(closed -> budget.close());
+        enableKeepAlive(channel);
+        channel.pipeline().addLast(budget);
         http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.context().newHandler(channel.alloc())));
-        channel.pipeline().addLast(new RedisConnection(this, channel, lastId.incrementAndGet()));
+        channel.pipeline().addLast(new RedisConnection(this, channel, budget, lastId.incrementAndGet()));
         connections.add(channel);
         counters.connections().increment();
         channel.closeFuture().addListener(closed -> counters.connections().decrement());
         if (draining) {
             // drain() may have missed this connection.
             channel.pipeline().fireUserEventTriggered(DRAIN);
+        }
+    }
+
+    /** An idle connection stays open, as in Redis, so only the kernel can find out that the client's machine is gone. */
+    private static void enableKeepAlive(SocketChannel channel) {
+        channel.config().setKeepAlive(true);
+        if (channel.config() instanceof EpollSocketChannelConfig epoll) {
+            epoll.setTcpKeepIdle(KEEPALIVE_IDLE_SECONDS)
+                    .setTcpKeepIntvl(KEEPALIVE_INTERVAL_SECONDS)
+                    .setTcpKeepCnt(KEEPALIVE_PROBES);
         }
     }
 

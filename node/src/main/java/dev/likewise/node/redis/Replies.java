@@ -3,27 +3,40 @@ package dev.likewise.node.redis;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 
 /** Collects the replies of one connection in one buffer, in version 2 or 3 of the protocol. Runs on the event loop. */
 final class Replies {
     /** A larger buffer is sent at once, so that the connection notices a slow reader. */
     private static final int BUFFER_BYTES = 32 << 10;
 
+    /** The memory of a write that waits in the channel, apart from its buffer. */
+    private static final int WRITE_OVERHEAD_BYTES = 256;
+
     private static final int LINE_END = '\r' << 8 | '\n';
 
     /** The replies that are one plain word. */
     enum Status {
-        OK,
-        PONG,
-        QUEUED,
-        RESET
+        OK("+OK"),
+        PONG("+PONG"),
+        QUEUED("+QUEUED"),
+        RESET("+RESET"),
+        SET("+set"),
+        NONE("+none");
+
+        private final String line;
+
+        Status(String line) {
+            this.line = line;
+        }
     }
 
     private final Channel channel;
     private ByteBuf buffer;
     private int version = 2;
+    private long flushedBytes;
 
     Replies(Channel channel) {
         this.channel = channel;
@@ -37,16 +50,16 @@ final class Replies {
         this.version = version;
     }
 
-    /** Adds {@code null}, a number, a word, a {@link Status}, a {@link RedisError}, or a list or map of those. */
+    /** Adds {@code null}, a number, a word, a {@link Status}, a {@link RedisError}, or a collection or map of those. */
     void add(Object value) {
         if (value instanceof Number number) {
             head(':', number.longValue());
         } else if (value instanceof String word) {
             head('$', word.length());
             line(word);
-        } else if (value instanceof List<?> list) {
-            beginArray(list.size());
-            list.forEach(this::add);
+        } else if (value instanceof Collection<?> elements) {
+            head(version == 3 && elements instanceof Set ? '~' : '*', elements.size());
+            elements.forEach(this::add);
         } else if (value instanceof Map<?, ?> map) {
             head(version == 2 ? '*' : '%', version == 2 ? 2L * map.size() : map.size());
             map.forEach((key, element) -> {
@@ -59,7 +72,7 @@ final class Replies {
         } else if (value == null) {
             line(version == 2 ? "$-1" : "_");
         } else {
-            line("+" + ((Status) value).name());
+            line(((Status) value).line);
         }
     }
 
@@ -109,7 +122,19 @@ final class Replies {
         if (buffer != null) {
             ByteBuf full = buffer;
             buffer = null;
-            channel.writeAndFlush(full, channel.voidPromise());
+            int bytes = full.capacity() + WRITE_OVERHEAD_BYTES;
+            flushedBytes += bytes;
+            channel.writeAndFlush(full).addListener(sent -> {
+                flushedBytes -= bytes;
+                if (!sent.isSuccess()) {
+                    channel.close();
+                }
+            });
         }
+    }
+
+    /** The memory of the flushed replies that the kernel has not taken. Most of it is direct memory. */
+    long bytesInMemory() {
+        return flushedBytes;
     }
 }

@@ -1,22 +1,23 @@
 package dev.likewise.node.redis;
 
+import dev.likewise.node.budget.Budget;
 import dev.likewise.node.http.server.HttpCounters;
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.redis.Command.Verb;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** The channels and patterns of one connection, and its unsent counts. Runs on the event loop by default. */
 final class Subscriber {
     /** A client that is more counts behind is disconnected. */
     private static final int BACKLOG_MAX = 2 * Publisher.CHANGED_POSTS_MAX;
+    /** The approximate memory of an unsent count. */
+    private static final int COUNT_BYTES = 256;
     /** After this time the event loop serves its other connections. Patterns can make one count expensive. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -24,20 +25,28 @@ final class Subscriber {
     private final HttpCounters counters;
     private final RedisConnection connection;
     private final Replies replies;
-    private final Set<String> channels = new LinkedHashSet<>();
-    private final Set<String> patterns = new LinkedHashSet<>();
+    private final Budget.Lease channelLease;
+    // A hash table would keep its peak capacity for the life of the connection.
+    private final Set<String> channels = new TreeSet<>();
+    private final Set<String> patterns = new TreeSet<>();
     private final Queue<Iterator<Publisher.Count>> ticks = new ArrayDeque<>();
     private int backlog;
 
-    Subscriber(Publisher publisher, HttpCounters counters, RedisConnection connection, Replies replies) {
+    Subscriber(Publisher publisher, HttpCounters counters, RedisConnection connection, Replies replies, Budget.Lease channelLease) {
         this.publisher = publisher;
         this.counters = counters;
         this.connection = connection;
         this.replies = replies;
+        this.channelLease = channelLease;
     }
 
     int subscriptions() {
         return channels.size() + patterns.size();
+    }
+
+    /** The approximate memory of the unsent counts. */
+    long bytesInMemory() {
+        return (long) COUNT_BYTES * backlog;
     }
 
     /** Runs one of the four commands. Each name gets its own reply. */
@@ -62,18 +71,18 @@ final class Subscriber {
         return pattern ? patterns : channels;
     }
 
-    private Semaphore room(boolean pattern) {
-        return pattern ? publisher.patternRoom : publisher.channelRoom;
-    }
-
     /** Checks all names and takes room for the new ones, so that a command has its whole effect or none. */
     private void reserve(List<String> names, boolean pattern) {
         names.forEach(pattern ? Glob::new : Publisher::postOf);
         Set<String> added = new HashSet<>(names);
         added.removeAll(names(pattern));
-        if (!room(pattern).tryAcquire(added.size())) {
-            counters.sheds().count(ShedReason.WATCHERS);
-            throw new RedisError("TRYAGAIN this node has too many subscriptions");
+        if (!pattern) {
+            channelLease.grow(added.size()).ifPresent(rejection -> {
+                throw RedisError.of(rejection);
+            });
+        } else if (!publisher.patternRoom.tryAcquire(added.size())) {
+            throw new RedisError("TRYAGAIN all clients together may subscribe to at most " + Publisher.PATTERNS_MAX
+                    + " patterns; subscribe to channels or use another node");
         }
     }
 
@@ -83,8 +92,10 @@ final class Subscriber {
             return;
         }
         counters.redis().subscriptions().add(wanted ? 1 : -1);
-        if (!wanted) {
-            room(pattern).release();
+        if (!wanted && pattern) {
+            publisher.patternRoom.release();
+        } else if (!wanted) {
+            channelLease.force(-1);
         }
         if (pattern) {
             publisher.watchAll(this, !patterns.isEmpty());
@@ -105,8 +116,9 @@ final class Subscriber {
     void deliver(List<Publisher.Count> counts) {
         connection.executor().execute(() -> {
             if (backlog > BACKLOG_MAX) {
-                connection.drop();
-            } else {
+                connection.disconnect(RedisError.tooLarge(
+                        "a subscriber may be at most " + BACKLOG_MAX + " counts behind: subscribe again"));
+            } else if (subscriptions() > 0) {
                 ticks.add(counts.iterator());
                 backlog += counts.size();
                 connection.advance();
@@ -115,8 +127,8 @@ final class Subscriber {
     }
 
     /** Any thread. */
-    void disconnect() {
-        connection.executor().execute(connection::drop);
+    void disconnect(RedisError error) {
+        connection.executor().execute(() -> connection.disconnect(error));
     }
 
     /** Adds waiting counts to the replies, while the client takes them. */
@@ -127,8 +139,7 @@ final class Subscriber {
         long begun = System.nanoTime();
         while (backlog > 0 && replies.hasRoom()) {
             if (System.nanoTime() - begun > SLICE_NANOS) {
-                // A scheduled task runs after the loop's next read; an executed one would run before it.
-                connection.executor().schedule(connection::advanceSoon, 0, TimeUnit.NANOSECONDS);
+                connection.advanceLater();
                 return;
             }
             push(ticks.element().next());

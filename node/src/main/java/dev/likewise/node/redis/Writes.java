@@ -11,8 +11,8 @@ import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.redis.Command.Verb;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.replica.Outcome.TapResult;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -27,6 +27,9 @@ final class Writes {
     /** With this many unanswered taps, further commands wait. */
     private static final int TAPS_MAX = 2_048;
 
+    /** The approximate memory of one tap or command without a reply, including its ids. */
+    private static final int TAP_BYTES = 512;
+
     private static final long PAUSE_MILLIS = 5;
     /** How long a tap waits for room in a mailbox. Then its command gets {@code TRYAGAIN}. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -34,14 +37,20 @@ final class Writes {
     private final Taps taps;
     private final Services services;
     private final RedisConnection connection;
-    private final Queue<Write> unanswered = new ArrayDeque<>();
-    private final List<MemberTap> unsubmitted = new ArrayList<>();
+
+    @SuppressWarnings("JdkObsolete") // An ArrayDeque would keep its peak capacity for the life of the connection.
+    private final Queue<Write> unanswered = new LinkedList<>();
+
+    private List<MemberTap> unsubmitted = new ArrayList<>();
     private int unansweredTaps;
     private int inEngine;
     private boolean pausing;
 
     /** One command. */
     private static final class Write {
+        /** Later than the arrival of the command, which may have waited behind a long pipeline. */
+        private final long startedNanos = System.nanoTime();
+
         private int taps;
         private int ended;
         private int changed;
@@ -60,6 +69,16 @@ final class Writes {
 
     boolean hasRoom() {
         return unansweredTaps < TAPS_MAX && unanswered.size() < TAPS_MAX;
+    }
+
+    /** The approximate memory of the commands that have no reply yet. */
+    long bytesInMemory() {
+        return (long) TAP_BYTES * Math.max(unansweredTaps, unanswered.size());
+    }
+
+    /** How much {@link #add} would add to {@link #bytesInMemory}, at most. */
+    static long bytesFor(Command command) {
+        return (long) TAP_BYTES * Math.max(1, command.size() - 2);
     }
 
     /** Adds a command for the next {@link #submit}. A command with one wrong id makes no tap at all. */
@@ -86,15 +105,17 @@ final class Writes {
         int taken = taps.isBusy() ? 0 : taps.submit(unsubmitted);
         inEngine += taken;
         if (taken == unsubmitted.size()) {
-            unsubmitted.clear();
+            unsubmitted = new ArrayList<>();
             return;
         }
         int done = taken;
         while (done < unsubmitted.size() && giveUp(unsubmitted.get(done))) {
             done++;
         }
-        unsubmitted.subList(0, done).clear();
-        if (!unsubmitted.isEmpty()) {
+        if (done == unsubmitted.size()) {
+            unsubmitted = new ArrayList<>();
+        } else {
+            unsubmitted.subList(0, done).clear();
             pausing = true;
             connection.executor().schedule(this::resume, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -118,7 +139,7 @@ final class Writes {
             tap.end(Outcome.REFUSED, RedisError.misdirected());
             return true;
         }
-        if (System.nanoTime() - tap.request().age().readAt() > PATIENCE_NANOS) {
+        if (System.nanoTime() - tap.write.startedNanos > PATIENCE_NANOS) {
             services.counters().sheds().count(ShedReason.TAPS);
             tap.end(Outcome.SHED, new RedisError("TRYAGAIN too many taps are waiting"));
             return true;

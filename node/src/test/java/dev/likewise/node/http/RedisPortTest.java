@@ -1,11 +1,19 @@
 package dev.likewise.node.http;
 
+import static dev.likewise.node.budget.Resource.BODY_BYTES;
+import static dev.likewise.node.budget.Resource.CONNECTIONS;
+import static dev.likewise.node.budget.Resource.RESPONSE_BYTES;
+import static dev.likewise.node.budget.Resource.SUBSCRIPTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.likewise.crdt.PnCounter;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.auth.TestTokens;
+import dev.likewise.node.http.limit.RateSettings;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Outcome;
 import dev.likewise.node.http.server.HttpCounters.TapCounters.Via;
 import dev.likewise.node.http.server.Limits;
@@ -17,6 +25,7 @@ import dev.likewise.testkit.Slow;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,16 +35,24 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Redis port over a fake node, which answers late, fails or refuses when a test says so. */
 @Slow
 class RedisPortTest {
+    private static final String ECHOED = "$16000|" + "x".repeat(16_000);
+    private static final String ECHO = "*2|$4|ECHO|" + ECHOED;
+
     private final List<RedisSocket> clients = new ArrayList<>();
     private final List<Runnable> held = new CopyOnWriteArrayList<>();
     private RunningNode running;
@@ -151,40 +168,189 @@ class RedisPortTest {
     }
 
     @Test
-    void aTransactionHasALimit() throws IOException {
+    void keyFromJavaSerializationGetsTheRemedy() throws IOException {
+        start(new RunningNode())
+                .send("*2|$5|SCARD|$8|\u00ac\u00ed\0\5t\0\1p")
+                .expect("-ERR post: is not UTF-8; in Spring, use StringRedisTemplate");
+    }
+
+    @Test
+    void oversizedTransactionIsAbortedWithItsLimit() throws IOException {
         String large = "SADD p" + " a".repeat(8_000) + "|";
         assertThat(start(new RunningNode())
-                        .send("MULTI|" + large.repeat(22) + "EXEC|SCARD p|QUIT")
+                        .send("MULTI|" + large.repeat(23) + "EXEC|SCARD p|QUIT")
                         .rest())
-                .contains("too large", "-EXECABORT")
+                .contains("|-TOOLARGE a transaction may take at most 8388608 bytes")
+                .contains("|+QUEUED|-EXECABORT Transaction discarded because of TOOLARGE a transaction may take")
                 .endsWith(":0|+OK|");
     }
 
     @Test
-    void allTransactionsTogetherHaveALimit() throws IOException {
-        RedisSocket small = start(new RunningNode());
-        String large = "MULTI" + ("|ECHO " + "x".repeat(16_000)).repeat(250);
-        for (long held = 0; held <= Limits.DEFAULT.bodiesBytesMax(); held += large.length()) {
-            try {
-                connect().send(large);
-            } catch (IOException dropped) {
-                break;
-            }
-        }
-        await(() -> running.counters.redis().dropped().sum() > 0);
-        small.send("MULTI|SADD p a|EXEC").expect("+OK|+QUEUED|*1|:1");
+    void oversizedCommandGetsItsLimitAndTheConnectionRemainsUsable() throws IOException {
+        String tooMany = "*12000|$4|MGET" + "|$1|p".repeat(11_999);
+        String error = "-TOOLARGE a command may have at most 10002 arguments: split it";
+        RedisSocket client = start(new RunningNode());
+        client.send(tooMany + "|PING").expect(error + "|+PONG");
+        client.send("MULTI|SADD p a|" + tooMany + "|EXEC").expect("+OK|+QUEUED|" + error);
+        assertThat(client.line()).startsWith("-EXECABORT").contains("10002");
+        client.send("CLIENT SETNAME " + "n".repeat(257) + "|SCARD p")
+                .expect("-TOOLARGE a client name may have at most 256 bytes|:0");
+    }
 
+    private Budget budget(Resource resource) {
+        return running.http.publicPort().budgets().of(resource);
+    }
+
+    /** Takes all but this amount of a budget, as other clients would. */
+    private Budget.Lease leaveOnly(Resource resource, long amount) {
+        Budget budget = budget(resource);
+        Budget.Lease others = budget.lease(Client.TRUSTED);
+        others.force(budget.usage().limit() - budget.used() - amount);
+        return others;
+    }
+
+    private void closeClientsAndExpectAllBudgetsReturned() throws IOException {
         for (RedisSocket client : clients) {
             client.close();
         }
-        await(() -> running.counters.redis().connections().sum() == 0);
-        assertThat(connect().send(large + "|DISCARD|QUIT").rest()).endsWith("+OK|+OK|");
+        await(() -> Stream.of(CONNECTIONS, BODY_BYTES, RESPONSE_BYTES, SUBSCRIPTIONS)
+                .allMatch(resource -> budget(resource).used() == 0));
+    }
+
+    /** Small socket buffers, so that a few megabytes fill all buffers between the client and the node. */
+    private RedisSocket connectWithSmallBuffers() throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(256 << 10);
+        socket.setSendBufferSize(256 << 10);
+        socket.connect(server.address());
+        clients.add(new RedisSocket(socket));
+        return clients.get(clients.size() - 1);
     }
 
     @Test
-    void aClientWithoutATokenGetsFewReplies() throws IOException {
-        assertThat(start(TestNodes.withTokens()).send("a|".repeat(5_000)).rest().split("\\|").length)
-                .isEqualTo(100);
+    void pipelineThatIsWrittenBeforeAnyReplyIsReadGetsAllReplies() throws IOException {
+        start(new RunningNode());
+        assertThat(connectWithSmallBuffers()
+                        .send((ECHO + "|").repeat(1_000) + "QUIT")
+                        .rest()
+                        .replace(ECHOED + "|", "."))
+                .isEqualTo(".".repeat(1_000) + "+OK|");
+        closeClientsAndExpectAllBudgetsReturned();
+    }
+
+    @Test
+    void pipelineBeyondTheBudgetGetsAnErrorForEachRemainingCommand() throws IOException {
+        start(new RunningNode());
+        Budget.Lease others = leaveOnly(BODY_BYTES, 2 << 20);
+        RedisSocket client = connectWithSmallBuffers().send((ECHO + "|").repeat(1_999) + ECHO);
+        // One letter for each reply. The commands that are in the socket when the client begins to read may succeed.
+        assertThat(client.endOutput()
+                        .rest()
+                        .replace(ECHOED + "|", "r")
+                        .replaceAll("-TOOLARGE a pipeline [^|]* bodies-bytes-max, now \\d+ bytes[^|]*\\|", "e"))
+                .hasSize(2_000)
+                .matches("r+e+r*");
+        others.release();
+        closeClientsAndExpectAllBudgetsReturned();
+    }
+
+    @Test
+    void transactionsShareTheBudgetAndSmallCommandsDoNotNeedIt() throws IOException {
+        RedisSocket first = start(new RunningNode());
+        Budget.Lease others = leaveOnly(BODY_BYTES, 1 << 20);
+        String large = "MULTI" + ("|" + ECHO).repeat(40);
+        first.send(large).expect("+OK" + "|+QUEUED".repeat(40));
+        assertThat(connect().send(large + "|SADD p b|EXEC|QUIT").rest())
+                .contains("-EXECABORT Transaction discarded because of TRYAGAIN", "bodies-bytes-max")
+                .endsWith("+OK|");
+
+        others.force(1 << 20);
+        RedisSocket small = connect().send("MULTI|SADD p a|EXEC|SCARD p").expect("+OK|+QUEUED|*1|:1|:1");
+        assertThat(small.send("SADD p" + " u".repeat(100)).line()).startsWith("-TRYAGAIN");
+        others.release();
+        closeClientsAndExpectAllBudgetsReturned();
+    }
+
+    @Test
+    void commandsAfterARejectedMultiDoNotRun() throws IOException {
+        RedisSocket client = start(new RunningNode());
+        Budget.Lease others = leaveOnly(BODY_BYTES, 0);
+        client.send("SADD p" + " u".repeat(100) + "|MULTI");
+        assertThat(List.of(client.line(), client.line())).allMatch(reply -> reply.startsWith("-TRYAGAIN"));
+        others.release();
+        assertThat(client.send("SADD p a|EXEC|SCARD p|QUIT").rest())
+                .startsWith("+QUEUED|-EXECABORT")
+                .endsWith("|:0|+OK|");
+    }
+
+    @Test
+    void incompleteCommandIsChargedAndSkippedBeyondTheBudget() throws IOException {
+        RedisSocket client = start(new RunningNode());
+        Budget.Lease others = leaveOnly(BODY_BYTES, 256 << 10);
+        String words = (ECHOED + "|").repeat(9) + ECHOED;
+        client.send("*31|$4|ECHO|" + words);
+        await(() -> budget(BODY_BYTES).used() - others.amount() > 150_000);
+        assertThat(client.send(words).line()).startsWith("-TRYAGAIN").contains("bodies-bytes-max");
+        await(() -> budget(BODY_BYTES).used() == others.amount());
+        client.send(words + "|PING").expect("+PONG");
+    }
+
+    @Test
+    void unreadRepliesAreChargedAndEndTheConnectionBeyondTheBudget() throws IOException {
+        start(new RunningNode());
+        String pipeline = (ECHO + "|").repeat(600) + "PING";
+        connectWithSmallBuffers().send(pipeline);
+        await(() -> budget(RESPONSE_BYTES).used() > 32 << 10);
+        closeClientsAndExpectAllBudgetsReturned();
+
+        leaveOnly(RESPONSE_BYTES, 0);
+        RedisSocket client = connectWithSmallBuffers();
+        assertThatThrownBy(() -> client.send(pipeline).send(pipeline).send(pipeline))
+                .isInstanceOf(IOException.class);
+        connect().send("SADD p a").expect(":1");
+    }
+
+    @Test
+    void unauthenticatedClientGetsFewReplies() throws IOException {
+        assertThat(start(TestNodes.withTokens()).send("a|".repeat(5_000)).rest().split("\\|"))
+                .hasSize(101)
+                .endsWith("-NOAUTH closing the connection after 100 commands without a valid token");
+    }
+
+    @Test
+    void unauthenticatedClientHoldsAFewKilobytesAndTimesOut() throws IOException {
+        RedisSocket client = start(TestNodes.withTokens(new Timeouts(60_000, 2_000, 30_000, 2_000)));
+        client.send("*10|" + (ECHOED + "|").repeat(9) + ECHOED + "|*11" + "|$1|x".repeat(11))
+                .expect("-NOAUTH a command may have at most 9216 bytes before authentication: send AUTH first")
+                .expect("-NOAUTH a command may have at most 10 arguments before authentication: send AUTH first");
+        client.send("*3|$4|AUTH|$9000|" + "x".repeat(9_000));
+        await(() -> budget(BODY_BYTES).used() == 8 << 10);
+        assertThat(client.rest())
+                .isEqualTo("-NOAUTH closing the connection after 2000 ms without a valid token (http-request-timeout)|");
+    }
+
+    @Test
+    void largeCommandMayFollowAuthInOneWrite() throws IOException {
+        start(TestNodes.withTokens())
+                .send("AUTH " + TestTokens.forEver("app", "likes:batch") + ("|" + ECHO).repeat(8))
+                .expect("+OK" + ("|" + ECHOED).repeat(8));
+    }
+
+    @Test
+    void wholeSetsAreReadUpToTheirLimit() throws IOException {
+        RedisSocket client = start(new RunningNode());
+        for (int from = 0; from < 10_000; from += 2_000) {
+            client.send(IntStream.range(from, from + 2_000)
+                            .mapToObj(user -> " " + user)
+                            .collect(Collectors.joining("", "SADD p", "")))
+                    .expect(":2000");
+        }
+        assertThat(connect().send("SMEMBERS p|QUIT").rest())
+                .startsWith("*10000|$1|0|")
+                .endsWith("|$4|9999|+OK|");
+        String error = "-TOOLARGE SMEMBERS and SINTER read at most 10000 likers: use SSCAN or SMISMEMBER";
+        client.send("SADD q 1|SINTER q p|SADD p more|SMEMBERS p").expect(":1|" + error + "|:1|" + error);
+        assertThat(client.send("HELLO 3|SMEMBERS q|QUIT").rest()).endsWith("|~1|$1|1|+OK|");
     }
 
     @Test
@@ -218,8 +384,9 @@ class RedisPortTest {
         RedisSocket client = start(new RunningNode());
         hide(true);
         RedisSocket subscriber = connect().send("SUBSCRIBE likes:p").expect("*3|$9|subscribe|$7|likes:p|:1");
-        client.send("SADD p a|MGET p q|SISMEMBER p a").expect(":1|*2|$-1|$1|0|:1");
-        for (String command : List.of("SCARD p", "SSCAN p 0", "SRANDMEMBER p")) {
+        client.send("EXISTS p|TYPE p|SADD p a|EXISTS p").expect(":1|+set|:1|:1");
+        client.send("MGET p q|SISMEMBER p a").expect("*2|$-1|$1|0|:1");
+        for (String command : List.of("SCARD p", "SSCAN p 0", "SRANDMEMBER p", "SMEMBERS p", "SINTER p q")) {
             assertThat(client.send(command).line()).startsWith("-HIDDEN");
         }
         stays(subscriber::isSilent);
@@ -237,11 +404,12 @@ class RedisPortTest {
     @Test
     void subscriptionsHaveALimitAndEndWithTheirConnection() throws IOException {
         RedisSocket first = start(new RunningNode());
+        leaveOnly(SUBSCRIPTIONS, 1_000);
         first.send("SUBSCRIBE" + names(1_000) + "|PSUBSCRIBE" + names(256));
         await(() -> running.counters.redis().subscriptions().sum() == 1_256);
         RedisSocket second = connect();
-        assertThat(second.send("SUBSCRIBE likes:p").line()).startsWith("-TRYAGAIN");
-        assertThat(second.send("PSUBSCRIBE *").line()).startsWith("-TRYAGAIN");
+        assertThat(second.send("SUBSCRIBE likes:p").line()).startsWith("-TRYAGAIN").contains("live-watched-max");
+        assertThat(second.send("PSUBSCRIBE *").line()).startsWith("-TRYAGAIN").contains("256");
         assertThat(second.send("SUBSCRIBE news").line()).startsWith("-ERR no such channel");
         first.close();
         await(() -> running.counters.redis().subscriptions().sum() == 0);
@@ -265,9 +433,8 @@ class RedisPortTest {
                 .expect("+OK|:1|-NOPERM the token lacks the scope likers:read|+RESET|" + refused);
         client.send("HELLO 3 AUTH default " + TestTokens.forEver("app", "likes:batch likers:read"));
         assertThat(client.send("SRANDMEMBER p|QUIT").rest()).startsWith("%7|").endsWith("|$1|a|+OK|");
-        assertThat(connect().send("AUTH x|".repeat(5)).rest().split("\\|"))
-                .hasSize(3)
-                .allMatch(line -> line.startsWith("-WRONGPASS"));
+        assertThat(connect().send("AUTH x|".repeat(5)).rest())
+                .matches("(-WRONGPASS [^|]*\\|){3}-NOAUTH closing the connection after 3 wrong tokens\\|");
     }
 
     @Test
@@ -289,15 +456,6 @@ class RedisPortTest {
     }
 
     @Test
-    void aClientWithoutATokenIsNotReadAndThenDropped() throws IOException {
-        RedisSocket client = start(TestNodes.withTokens(new Timeouts(60_000, 2_000, 30_000, 2_000)));
-        // Words of one long command, so that no reply slows the client down.
-        client.send("*10|" + ("$16000|" + "x".repeat(16_000) + "|").repeat(10));
-        await(() -> running.counters.redis().dropped().sum() == 1);
-        assertThat(running.counters.redis().commands().sum()).isZero();
-    }
-
-    @Test
     void aPatternThatWouldMissCountsLosesItsConnection() throws IOException {
         RedisSocket client = start(new RunningNode()).send("PSUBSCRIBE x").expect("*3|$10|psubscribe|$1|x|:1");
         CountDownLatch reading = new CountDownLatch(1);
@@ -310,7 +468,7 @@ class RedisPortTest {
         await(() -> reading.getCount() == 0);
         IntStream.rangeClosed(0, 100_000).forEach(i -> running.node.setColumn("p" + i, new PnCounter(1, 0)));
         flooded.countDown();
-        assertThat(client.rest()).isEmpty();
+        assertThat(client.rest()).startsWith("-TOOLARGE patterns follow at most 100000 changed posts");
     }
 
     @Test
@@ -337,30 +495,49 @@ class RedisPortTest {
     }
 
     @Test
-    void connectionsHaveALimit() throws IOException {
-        start(new RunningNode(TestSettings.with(TestSettings.LIMITS, Timeouts.DEFAULT, List.of())));
-        while (clients.size() < TestSettings.LIMITS.connectionsMax()) {
-            connect();
-        }
-        await(() -> running.counters.redis().connections().sum() == clients.size());
-        assertThat(connect().rest()).isEqualTo("-ERR max number of clients reached|");
+    void connectionsShareTheBudgetAndAuthenticationLiftsTheShareOfAnAddress() throws IOException {
+        String auth = "AUTH " + TestTokens.forEver("app", "likes:batch");
+        Limits limits = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 4, 128, 1 << 20, 1 << 20, 1 << 20, 25);
+        start(TestNodes.withTokens(RateSettings.OFF, limits)).send(auth).expect("+OK");
+        RedisSocket stranger = connect().send("PING").expect("-NOAUTH Authentication required.");
+        assertThat(connect().rest()).startsWith("-ERR max number of clients reached: this address has used its share");
+
+        stranger.send(auth).expect("+OK");
+        connect().send(auth).expect("+OK");
+        connect().send(auth).expect("+OK");
+        assertThat(connect().rest()).startsWith("-ERR max number of clients reached").contains("connections-max");
     }
 
     @Test
-    void anIdleConnectionEndsUnlessItSubscribes() throws IOException {
-        RedisSocket subscriber = start(new Timeouts(1_000, 10_000, 30_000, 2_000));
-        subscriber.send("SUBSCRIBE likes:p");
-        assertThat(connect().rest()).isEmpty();
-        assertThat(subscriber.send("QUIT").rest()).endsWith("+OK|");
+    void idleAuthenticatedConnectionOutlivesAnUnauthenticatedOne() throws IOException {
+        RedisSocket idle = start(TestNodes.withTokens(new Timeouts(100, 1_000, 30_000, 2_000)));
+        idle.send("AUTH " + TestTokens.forEver("app", "likes:batch")).expect("+OK");
+        assertThat(connect().rest()).startsWith("-NOAUTH closing the connection");
+        idle.send("PING").expect("+PONG");
     }
 
     @Test
-    void aClientThatReadsNothingIsStoppedAndThenDropped() throws IOException {
+    @EnabledOnOs(OS.LINUX)
+    void idleConnectionIsProbedWithinTwoMinutes() throws IOException {
+        start(new RunningNode()).send("PING").expect("+PONG");
+        // An established socket on the server's port, whose timer 2 (keepalive) expires in so many hundredths of a second.
+        Pattern socket = Pattern.compile(
+                ":%04X \\w+:\\w+ 01 \\S+ 02:(\\w+) ".formatted(server.address().getPort()));
+        await(() -> {
+            Path ipv6 = Path.of("/proc/net/tcp6");
+            Matcher timer = socket.matcher(
+                    Files.readString(Path.of("/proc/net/tcp")) + (Files.exists(ipv6) ? Files.readString(ipv6) : ""));
+            return timer.find() && Long.parseLong(timer.group(1), 16) <= 120 * 100;
+        });
+    }
+
+    @Test
+    void clientThatNeverReadsIsDropped() throws IOException {
         RedisSocket client = start(new Timeouts(60_000, 10_000, 100, 2_000));
-        String echo = "*2|$4|ECHO|$16000|" + "x".repeat(16_000);
+        leaveOnly(BODY_BYTES, 2 << 20);
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 8_000; i++) {
-                        client.send(echo);
+                        client.send(ECHO);
                     }
                 })
                 .isInstanceOf(IOException.class);

@@ -83,6 +83,11 @@ final class TestNodes {
         return withTokens(Timeouts.DEFAULT);
     }
 
+    static RunningNode withTokens(RateSettings rates, Limits limits) {
+        return new RunningNode(TestSettings.with(
+                new AuthSettings(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()), rates, limits));
+    }
+
     static RunningNode withTokens(Timeouts timeouts) {
         return new RunningNode(TestSettings.with(
                 new AuthSettings(Optional.of(JWT), LikersVisibility.SCOPE, Optional.empty()), timeouts));

@@ -67,8 +67,17 @@ final class TestSettings {
         return with(AuthSettings.NONE, RateSettings.OFF, QUICK, Timeouts.DEFAULT, comments);
     }
 
+    static HttpSettings with(AuthSettings auth, RateSettings rates, Limits limits) {
+        return with(auth, rates, QUICK, Timeouts.DEFAULT, CommentSettings.DEFAULT, limits);
+    }
+
     private static HttpSettings with(
             AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts, CommentSettings comments) {
+        return with(auth, rates, live, timeouts, comments, usual().limits());
+    }
+
+    private static HttpSettings with(
+            AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts, CommentSettings comments, Limits limits) {
         HttpSettings usual = usual();
         return new HttpSettings(
                 FREE,
@@ -76,7 +85,7 @@ final class TestSettings {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
-                usual.limits(),
+                limits,
                 timeouts,
                 2,
                 2,

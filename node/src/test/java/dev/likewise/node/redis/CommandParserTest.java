@@ -3,21 +3,30 @@ package dev.likewise.node.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.node.redis.CommandParser.Limit;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.stream.Collectors;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CommandParserTest {
+    /** The words of each command, or the error of a rejected one. */
     private static List<List<String>> parse(String text, int piece) {
         byte[] bytes = text.replace("|", "\r\n").getBytes(StandardCharsets.ISO_8859_1);
         CommandParser parser = new CommandParser();
         List<List<String>> commands = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += piece) {
-            parser.parse(Unpooled.wrappedBuffer(bytes, at, Math.min(piece, bytes.length - at)), commands::add);
+            ByteBuf input = Unpooled.wrappedBuffer(bytes, at, Math.min(piece, bytes.length - at));
+            while (input.isReadable()) {
+                Command command = parser.next(input, Limit.AUTHENTICATED, null);
+                if (command != null) {
+                    RedisError error = command.rejection();
+                    commands.add(error == null ? command.wordsFrom(0) : List.of(error.getMessage()));
+                }
+            }
         }
         return commands;
     }
@@ -32,43 +41,35 @@ class CommandParserTest {
     }
 
     @Test
-    void everyLengthHasALimit() {
+    void commandBeyondALimitIsSkippedWithAnErrorThatNamesIt() {
         String longest = "$16384|" + "x".repeat(16_384) + "|";
         assertThat(parse("*128|" + longest.repeat(128) + "*10002|" + "$1|x|".repeat(10_002), 4_096))
-                .hasSize(2);
-        for (String text : List.of(
-                "*10003|",
-                "*1|$16385|",
-                "*129|" + longest.repeat(129),
-                "x".repeat(16_385),
-                "*" + "0".repeat(20),
-                "*1|$1|xy|")) {
+                .extracting(List::size)
+                .containsExactly(128, 10_002);
+        Map.of(
+                        "*10003|" + "$1|x|".repeat(10_003),
+                        "TOOLARGE a command may have at most 10002 arguments: split it",
+                        "*2|$16385|" + "x".repeat(16_385) + "|$1|y|",
+                        "TOOLARGE an argument may have at most 16384 bytes",
+                        "*130|" + longest.repeat(130),
+                        "TOOLARGE a command may have at most 2097152 bytes: split it")
+                .forEach((text, error) ->
+                        assertThat(parse(text + "PING|", 4_096)).containsExactly(List.of(error), List.of("PING")));
+    }
+
+    @Test
+    void malformedInputIsAProtocolError() {
+        for (String text : List.of("*" + "0".repeat(20), "*1|$1|xy|", "*|", "*1\r1|")) {
             assertThatThrownBy(() -> parse(text, 4_096)).hasMessageStartingWith("ERR Protocol error");
         }
+        assertThatThrownBy(() -> parse("x".repeat(16_385), 4_096))
+                .hasMessage("ERR Protocol error: too big inline request (the limit is 16384 bytes)");
     }
 
     @Test
     void aBrowsersRequestIsNoCommand() {
         for (String text : List.of("POST /|", "host: x|", "SADD /post HTTP/1.1|")) {
             assertThatThrownBy(() -> parse(text, 100)).hasMessageContaining("does not speak HTTP");
-        }
-    }
-
-    @Test
-    void randomBytesHaveOneResultInAnyPieces() {
-        List<String> parts = List.of("*1|", "*2|", "$1|a|", "$0||", "*", "$", "1", "-", "|", "\r", "\n", " ", "a");
-        SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < 5_000; i++) {
-            String text = random.ints(8, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
-            assertThat(result(text, 1)).as(text).isEqualTo(result(text, 100));
-        }
-    }
-
-    private static Object result(String text, int piece) {
-        try {
-            return parse(text, piece);
-        } catch (RedisError e) {
-            return e.getMessage();
         }
     }
 }

@@ -71,6 +71,11 @@ class JedisTest {
             assertThat(jedis.sadd("café", users)).isEqualTo(35);
             assertThat(ThroughGateway.count(cluster.get("us"), "café")).isEqualTo(35);
             assertThat(jedis.mget("café", "none")).containsExactly("35", "0");
+            assertThat(jedis.exists("café")).isTrue();
+            assertThat(jedis.type("none")).isEqualTo("none");
+            assertThat(jedis.smembers("café")).containsExactlyInAnyOrder(users);
+            assertThat(jedis.sadd("tea", users[0], "bob")).isEqualTo(2);
+            assertThat(jedis.sinter("café", "tea")).containsExactly(users[0]);
             assertThat(jedis.srandmember("none")).isNull();
             assertThat(jedis.srandmember("café", 30))
                     .hasSize(30)

@@ -56,8 +56,9 @@ public final class RedisSocket implements AutoCloseable {
         return in.available() == 0;
     }
 
-    public void endOutput() throws IOException {
+    public RedisSocket endOutput() throws IOException {
         socket.shutdownOutput();
+        return this;
     }
 
     @Override

@@ -1,0 +1,99 @@
+package dev.likewise.node.redis;
+
+import dev.likewise.node.budget.Budget;
+import dev.likewise.node.budget.Budgets;
+import dev.likewise.node.budget.Client;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Resource;
+import dev.likewise.node.budget.Usage;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.Optional;
+
+/**
+ * What one connection holds of the budgets that it shares with the public HTTP port. It is charged to the client's
+ * address until the client authenticates. As the first handler of the pipeline it also charges the CPU time of that
+ * phase, which includes the TLS handshake. Runs on the event loop.
+ */
+final class ConnectionBudget extends ChannelInboundHandlerAdapter {
+    /** Commands from their first byte to their reply. */
+    final Memory commands;
+    /** Replies and messages that the client has not read. */
+    final Memory replies;
+
+    final Budget.Lease subscriptions;
+
+    private final Budgets budgets;
+    private final Budget.Lease connection;
+    private Client client;
+
+    ConnectionBudget(Budgets budgets, Client client) {
+        this.budgets = budgets;
+        this.client = client;
+        connection = budgets.of(Resource.CONNECTIONS).lease(client);
+        commands = new Memory(budgets.of(Resource.BODY_BYTES).lease(client));
+        replies = new Memory(budgets.of(Resource.RESPONSE_BYTES).lease(client));
+        // Only authenticated clients can subscribe.
+        subscriptions = budgets.of(Resource.SUBSCRIPTIONS).lease(Client.TRUSTED);
+    }
+
+    /** Charges the connection itself, until {@link #close}. */
+    Optional<Rejection> open() {
+        return budgets.cpu().check(client).or(() -> connection.grow(1));
+    }
+
+    void close() {
+        connection.release();
+    }
+
+    /** Lifts the address's share, because one back end may legitimately open most of the connections. */
+    void authenticated() {
+        client = Client.TRUSTED;
+        connection.transferTo(client);
+        commands.lease.transferTo(client);
+        replies.lease.transferTo(client);
+    }
+
+    /** The bytes that all clients together may still use for commands and request bodies. */
+    long unusedCommandBytes() {
+        Usage usage = budgets.of(Resource.BODY_BYTES).usage();
+        return usage.limit() - usage.used();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        if (client.isTrusted()) {
+            ctx.fireChannelRead(bytes);
+        } else {
+            budgets.cpu().run(client, () -> ctx.fireChannelRead(bytes)).ifPresent(rejection -> ctx.close());
+        }
+    }
+
+    /** A lease of bytes that changes in coarse steps, so that most commands do not take the budget's lock. */
+    static final class Memory {
+        /** This much counts as part of the connection, so single small commands work while the budget is exhausted. */
+        private static final int FREE_BYTES = 2 << 10;
+
+        private static final int STEP_BYTES = 4 << 10;
+
+        private final Budget.Lease lease;
+        private long leased;
+
+        private Memory(Budget.Lease lease) {
+            this.lease = lease;
+        }
+
+        /** Grows the lease if it does not cover this total. */
+        Optional<Rejection> reserve(long total) {
+            return total <= leased + FREE_BYTES ? Optional.empty() : resize(total);
+        }
+
+        /** Grows or shrinks the lease to this total. */
+        Optional<Rejection> resize(long total) {
+            long wanted = Math.max(0, total - FREE_BYTES + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+            Optional<Rejection> rejection = wanted == leased ? Optional.empty() : lease.resize(wanted);
+            leased = rejection.isEmpty() ? wanted : leased;
+            return rejection;
+        }
+    }
+}

@@ -44,6 +44,7 @@
     <datasketches.version>6.2.0</datasketches.version>
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jedis.version>6.2.0</jedis.version>
     <jackson.version>2.23.0</jackson.version>
     <jctools.version>4.0.6</jctools.version>
@@ -694,6 +695,18 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- Adds the fuzzing engine to the class path of .ci/fuzz. The targets themselves do not depend on it. -->
+    <profile>
+      <id>fuzz</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- Only the tests that need root. -->
     <profile>

@@ -32,6 +32,10 @@ final class RawSocket implements AutoCloseable {
             this.payload = payload;
         }
 
+        int opcode() {
+            return opcode;
+        }
+
         String text() {
             return new String(payload, StandardCharsets.UTF_8);
         }

@@ -11,7 +11,6 @@ import dev.likewise.replication.proto.Frame;
 import dev.likewise.replication.proto.Position;
 import dev.likewise.replication.proto.Pull;
 import dev.likewise.replication.proto.Records;
-import dev.likewise.testkit.Slow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 class FrameCodecTest {
     private static final int LIMIT = 10_000;
-    private static final int FUZZED_STREAMS = 12_000;
     private static final long SEED = 20_251;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
@@ -75,24 +73,6 @@ class FrameCodecTest {
         byte[] request = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
         assertThat(decode(request)).containsExactly(new Garbled("an HTTP request came to the gossip port", true));
-    }
-
-    @Test
-    @Slow
-    void anyBytesGiveFramesAndAtMostOneComplaint() {
-        byte[] good = {};
-        for (int stream = 0; stream < FUZZED_STREAMS; stream++) {
-            if (stream % 100 == 0) {
-                good = encode(List.of(randomFrame(), randomFrame(), randomFrame()));
-            }
-            byte[] bytes = stream % 3 == 0 ? randomBytes() : damaged(good.clone());
-
-            List<Object> read = decode(bytes);
-
-            long complaints = read.stream().filter(Garbled.class::isInstance).count();
-            assertThat(complaints).as("seed %s, stream %s", SEED, stream).isLessThanOrEqualTo(1);
-            assertThat(read.stream().limit(Math.max(0, read.size() - 1))).allMatch(Frame.class::isInstance);
-        }
     }
 
     private byte[] encode(List<Frame> frames) {
@@ -151,25 +131,6 @@ class FrameCodecTest {
         return Frame.newBuilder()
                 .setRecords(Records.newBuilder().addRecords(ByteString.copyFrom(record)))
                 .build();
-    }
-
-    private byte[] randomBytes() {
-        byte[] bytes = new byte[random.nextInt(100)];
-        random.nextBytes(bytes);
-        if (bytes.length > 3 && random.nextBoolean()) {
-            // Else nearly every stream would end at its length.
-            bytes[0] = 0;
-            bytes[1] = 0;
-            bytes[2] = 0;
-        }
-        return bytes;
-    }
-
-    private byte[] damaged(byte[] bytes) {
-        for (int i = random.nextInt(1, 4); i > 0; i--) {
-            bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-        }
-        return bytes;
     }
 
     private static byte[] concat(byte[]... parts) {

@@ -1,9 +1,10 @@
-// node likes.cjs HOST PORT: uses a node through ioredis with its default options.
+// node likes.cjs HOST PORT: uses a node through ioredis and node-redis, with their default options.
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const Redis = require('ioredis');
+const { createClient } = require('redis');
 
-async function main(host, port) {
+async function useIoredis(host, port) {
   const redis = new Redis(Number(port), host);
   const listener = redis.duplicate();
   await listener.psubscribe('likes:io*');
@@ -18,4 +19,16 @@ async function main(host, port) {
   await Promise.all([redis.quit(), listener.quit()]);
 }
 
-main(...process.argv.slice(2));
+async function useNodeRedis(host, port) {
+  const redis = await createClient({ url: `redis://${host}:${port}` }).connect();
+  assert.equal(await redis.sAdd('node-redis', ['ann', 'cid']), 2);
+  assert.equal(await redis.exists(['node-redis', 'none']), 1);
+  assert.equal(await redis.type('node-redis'), 'set');
+  assert.deepEqual(await redis.sMembers('node-redis'), ['ann', 'cid']);
+  await assert.rejects(redis.mGet(Array(12000).fill('p')), /at most 10002 arguments/);
+  assert.deepEqual(await redis.multi().sRem('node-redis', 'ann').sCard('node-redis').exec(), [1, 1]);
+  await redis.close();
+}
+
+const address = process.argv.slice(2);
+useIoredis(...address).then(() => useNodeRedis(...address));

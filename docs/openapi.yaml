@@ -2665,6 +2665,9 @@ paths:
       description: |
         Up to 10,000 lines and 8 MiB. If one line is bad, the answer is 400 and names it, and nothing is written. A node
         that joins, or has many waiting taps, answers 503.
+
+        A line that refers to a comment, such as a reply, must come after that comment unless the node already has it.
+        Otherwise its outcome is `orphan`. A reply to a reply is stored under the top-level comment.
       parameters:
         - name: dry_run
           in: query
@@ -5081,8 +5084,8 @@ components:
         setting:
           type: string
           description: what the line is, if it is no like; docs/moving.md says which members each setting has
-          enum: [author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report, queued,
-            comment_settings, hidden_words, block, restrict, adopted, viewers, forgotten, forget_user, forget_post]
+          enum: [unlike, author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report,
+            queued, comment_settings, hidden_words, block, restrict, adopted, viewers, forgotten, forget_user, forget_post]
         setting_key:
           $ref: "#/components/schemas/Id"
         setting_value:
@@ -5102,7 +5105,7 @@ components:
           type: array
           items:
             type: string
-            enum: [added, missing, there, other_date, overruled, forgotten, too_old, future]
+            enum: [added, missing, there, other_date, overruled, forgotten, too_old, future, orphan]
     BackupName:
       type: object
       required: [name]

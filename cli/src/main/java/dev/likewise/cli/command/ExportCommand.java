@@ -8,6 +8,7 @@ import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.MergedRegisters.Lines;
+import dev.likewise.cli.dump.CsvExport;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  likewise export likes.csv",
+            "  likewise export for-excel.csv --escape-formulas",
             "  likewise export likes.ndjson.gz --admin 127.0.0.1:7081",
             "  likewise export --json --url http://127.0.0.1:8080",
             "  likewise export counts.ndjson --of counts --url http://127.0.0.1:8080"
@@ -66,8 +68,6 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand extends ClientCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final String CSV_HEADER =
-            "post,user,date,base_count,setting,reaction_kind,setting_key,setting_value\n";
 
     @Parameters(
             paramLabel = "FILE",
@@ -79,6 +79,13 @@ public final class ExportCommand extends ClientCommand {
 
     @Option(names = "--force", description = "Replace FILE if it exists.")
     boolean force;
+
+    @Option(
+            names = "--escape-formulas",
+            description =
+                    "Make the CSV safe to open in a spreadsheet, by putting an apostrophe before fields that begin"
+                            + " with =, +, - or @. An import removes it again.")
+    boolean escapeFormulas;
 
     @Option(
             names = "--of",
@@ -110,6 +117,9 @@ public final class ExportCommand extends ClientCommand {
         }
         if (of != null && scratch != null) {
             throw Failure.usage("--scratch has no use with --of, which writes each line as it arrives");
+        }
+        if (escapeFormulas && (of != null || isNdjson(output))) {
+            throw Failure.usage("--escape-formulas has no use with NDJSON: leave it out, or export CSV");
         }
         Instant begun = Instant.now();
         Source source = usesAdminPort(of == null) ? adminPorts(output) : publicPort();
@@ -216,20 +226,29 @@ public final class ExportCommand extends ClientCommand {
 
     /** A line about a comment names the comment's post, which a later page may bring. So these lines come last. */
     private void writeDump(Source source, Writer out, Output output) throws IOException {
-        String name = file.getFileName().toString();
-        boolean ndjson = isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
+        boolean ndjson = isNdjson(output);
+        CsvExport csv = new CsvExport(escapeFormulas);
         try (Scratch directory = new Scratch(scratch, shell, output);
                 MergedRegisters deferred = MergedRegisters.in(directory.resolve("comments"))) {
             Writer buffer = new BufferedWriter(out, BUFFER_BYTES);
             Lines dump = line -> {
                 count(line);
-                buffer.append(ndjson ? json(line) : csv(line)).append('\n');
+                buffer.append(ndjson ? json(line) : csv.row(line)).append('\n');
             };
-            buffer.write(ndjson ? "" : CSV_HEADER);
+            buffer.write(ndjson ? "" : csv.header() + "\n");
             read(source, "everything", page -> convert(page, deferred, dump), output);
             deferred.writeTo(dump);
             buffer.flush();
         }
+        if (csv.unescapedFormulas() > 0) {
+            output.warning("warning: a spreadsheet could run " + Text.count(csv.unescapedFormulas(), "field")
+                    + " of this export as a formula: to open it in one, export it with --escape-formulas");
+        }
+    }
+
+    private boolean isNdjson(Output output) {
+        String name = String.valueOf(file.getFileName());
+        return isToFile() ? name.contains(".ndjson") || name.contains(".jsonl") : output.isJson();
     }
 
     private static void convert(List<String> page, MergedRegisters deferred, Lines dump) throws IOException {
@@ -311,28 +330,6 @@ public final class ExportCommand extends ClientCommand {
         } finally {
             Files.deleteIfExists(partial);
         }
-    }
-
-    private static String csv(DumpLine line) {
-        return quoted(line.post())
-                + ','
-                + quoted(line.user())
-                + ','
-                + Dates.text(line.dateMicros())
-                + ','
-                + (line.isBase() ? Long.toString(line.baseCount()) : "")
-                + ','
-                + line.setting()
-                + ','
-                + (line.reactionKind() == 0 ? "" : Integer.toString(line.reactionKind()))
-                + ','
-                + quoted(line.settingKey())
-                + ','
-                + quoted(line.settingValue());
-    }
-
-    private static String quoted(String id) {
-        return id.indexOf(',') < 0 && id.indexOf('"') < 0 ? id : '"' + id.replace("\"", "\"\"") + '"';
     }
 
     /** A line of NDJSON, without its end. */

@@ -9,14 +9,13 @@ import dev.likewise.cli.command.Transfer.Tally;
 import dev.likewise.cli.consumer.MergedRegisters;
 import dev.likewise.cli.consumer.archive.ArchiveOptions;
 import dev.likewise.cli.consumer.archive.Rebuild;
-import dev.likewise.cli.dump.Columns;
+import dev.likewise.cli.dump.ColumnAdvice;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.dump.Dump;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.node.api.NodeStatus;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
@@ -28,12 +27,9 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +49,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Adds likes with their dates, and base counts, from CSV, NDJSON, COPY, pg_dump or redis-cli, also"
                     + " gzipped. Also rebuilds a cluster from what 'likewise archive' has written. Newer taps stay. After a break, run it again.",
+            "The whole file is checked first. Nothing is written if a column is not understood or a line is rejected.",
             "The first --admin takes the lines. With one --admin for each region, the command then waits for the"
                     + " regions (--timeout, default: 2m without progress) and compares every line in each. Exit code 1"
                     + " if a line is rejected or missing, or if the regions differ."
@@ -62,6 +59,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise import likes.csv --dry-run",
             "  likewise import likes.csv.gz --admin 127.0.0.1:7080 --admin 127.0.0.1:7081",
+            "  likewise import votes.csv --where votable_type=Post --where vote_flag=t --ignore id",
+            "  likewise import log.csv --column status=action",
             "  likewise import likes.copy --header post,user,date --zone Europe/Berlin",
             "  likewise import sets.txt --strip-prefix likes: --as-of 2026-01-31T09:30:00Z",
             "  likewise import s3://cold/likes --s3-region eu-west-1"
@@ -80,7 +79,9 @@ public final class ImportCommand extends ClientCommand {
             description = "The dump; - for standard input. Or an archive: a directory, or s3://BUCKET/PREFIX.")
     String input;
 
-    @Option(names = "--dry-run", description = "Write nothing; say what an import would do.")
+    @Option(
+            names = "--dry-run",
+            description = "Write nothing; show how the columns are read, sample rows, and what an import would do.")
     boolean dryRun;
 
     @Option(names = "--check", description = "Write nothing; only compare. A missing line gives exit code 1.")
@@ -90,43 +91,12 @@ public final class ImportCommand extends ClientCommand {
     boolean strict;
 
     @Option(
-            names = "--as-of",
-            paramLabel = "DATE",
-            description = "When the dump began. Lines without a date get it. Default: the file's time.")
-    String asOf;
+            names = "--skip-rejected",
+            description = "Import the valid lines although others are rejected. The exit status is still 1.")
+    boolean skipRejected;
 
     @Option(names = "--force", description = "Import an old dump, although likes may come back that users took back.")
     boolean force;
-
-    @Option(
-            names = "--header",
-            paramLabel = "NAME",
-            split = ",",
-            description = "The names of the columns, if the file has none.")
-    List<String> header = new ArrayList<>();
-
-    @Option(
-            names = "--column",
-            paramLabel = "NAME=ROLE",
-            description = "What a column is: post, user, date, base_count, total, setting, reaction_kind, setting_key,"
-                    + " setting_value or skip; repeatable.")
-    Map<String, String> roles = new LinkedHashMap<>();
-
-    @Option(
-            names = "--post",
-            paramLabel = "POST",
-            description = "Each line of the file is one user who likes this post.")
-    String post;
-
-    @Option(names = "--strip-prefix", paramLabel = "TEXT", description = "Remove this from each post; repeatable.")
-    List<String> prefixes = new ArrayList<>();
-
-    @Option(
-            names = "--zone",
-            paramLabel = "ZONE",
-            defaultValue = "UTC",
-            description = "The time zone of dates without an offset (default: UTC).")
-    String zone;
 
     @Option(names = "--until", paramLabel = "DATE", description = "Leave out what the archive has got after this time.")
     String until;
@@ -134,13 +104,16 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
-            description = "Where a pipe or an archive is kept during the import. Default: Java's temporary directory.")
+            description = "Where temporary files are kept during the import. Default: Java's temporary directory.")
     Path scratch;
+
+    @Mixin
+    DumpOptions reading = new DumpOptions();
 
     @Mixin
     ArchiveOptions archive = new ArchiveOptions();
 
-    private int rejectedSeen;
+    private long rejectedSeen;
 
     public ImportCommand(Shell shell) {
         super(shell);
@@ -158,25 +131,27 @@ public final class ImportCommand extends ClientCommand {
         Path file = Path.of(input);
         // A named pipe has no useful time either.
         boolean copied = archived || input.equals("-") || (Files.exists(file) && !Files.isRegularFile(file));
-        try {
-            Dump.Options options = options(
-                    copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant(), copied);
+        try (Scratch directory = new Scratch(scratch, shell, output)) {
+            Instant made =
+                    copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant();
+            // Invalid options fail before a long copy.
+            reading.resolve(made, latestMicros());
             List<AdminClient> given = adminClients();
             List<Answer<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             Answer.requireDistinct(statuses, Answer::label);
             List<String> names = Answer.labels(statuses);
             List<CellNodes> nodes = given.stream().map(this::cellsAround).toList();
-            if (!copied) {
-                return move(open(file, options, output), options.dumpedMicros(), nodes, names, output);
+            Path source = copied ? directory.resolve("lines") : file;
+            if (archived) {
+                made = rebuild(source, output);
+            } else if (copied) {
+                keep(source);
             }
-            try (Scratch directory = new Scratch(scratch, shell, output)) {
-                Path copy = directory.resolve("lines");
-                if (archived) {
-                    options = options(rebuild(copy, output), true);
-                } else {
-                    keep(copy);
-                }
-                return move(open(copy, options, output), options.dumpedMicros(), nodes, names, output);
+            // The nodes judge the dates of an archive, because the clocks of its cluster may have been ahead.
+            Dump.Options options = reading.resolve(made, archived ? Long.MAX_VALUE : latestMicros());
+            try (Dump dump = open(source, options, directory, output)) {
+                describe(dump, options.dumpedMicros(), output);
+                return move(dump, options.dumpedMicros(), nodes, names, output);
             }
         } catch (IOException e) {
             String what = copied ? "cannot copy the input to a temporary file" : "cannot read " + file;
@@ -193,8 +168,8 @@ public final class ImportCommand extends ClientCommand {
 
     /** Makes a dump of an archive, and returns its time. So a damaged archive fails before the import writes. */
     private Instant rebuild(Path dump, Output output) throws IOException {
-        Optional<Instant> limit =
-                Optional.ofNullable(until).map(date -> Instant.EPOCH.plus(micros("--until", date), ChronoUnit.MICROS));
+        Optional<Instant> limit = Optional.ofNullable(until)
+                .map(date -> Instant.EPOCH.plus(reading.micros("--until", date), ChronoUnit.MICROS));
         try (MergedRegisters registers = MergedRegisters.in(dump.resolveSibling("registers"));
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
@@ -206,72 +181,85 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
-    private ZoneId zoneId() {
+    private static long latestMicros() {
+        return Dates.micros(Instant.now().plus(SKEW));
+    }
+
+    private Dump open(Path source, Dump.Options options, Scratch directory, Output output) {
         try {
-            return ZoneId.of(zone).normalized();
-        } catch (DateTimeException e) {
-            throw Failure.usage("--zone: '" + zone + "' (expected: like UTC, Europe/Berlin or +02:00)", e);
-        }
-    }
-
-    private long micros(String option, String date) {
-        try {
-            return Dates.parse(date, zoneId());
-        } catch (IllegalArgumentException e) {
-            throw Failure.usage(e.getMessage().replaceFirst("^date", option), e);
-        }
-    }
-
-    /** @param made the time of the dump, unless {@code --as-of} gives one */
-    private Dump.Options options(Instant made, boolean copied) {
-        long latest = Dates.micros(Instant.now().plus(SKEW));
-        long dumped = asOf == null ? Dates.micros(made) : micros("--as-of", asOf);
-        if (dumped < 0 || dumped > latest) {
-            throw Failure.usage(
-                    "the time of the dump is in the future or before 1970: give the right one with --as-of");
-        }
-        Optional<String> onlyPost = Optional.ofNullable(post).map(id -> checkId("--post", id));
-        // A query in a pipe may begin after this command, and see likes that are newer than its start.
-        return new Dump.Options(
-                new Columns(roles), header, onlyPost, prefixes, zoneId(), dumped, copied ? Long.MAX_VALUE : latest);
-    }
-
-    private Dump open(Path source, Dump.Options options, Output output) {
-        Dump dump = new Dump(source, options, (why, line) -> {
-            if (++rejectedSeen <= REJECTED_NAMED_MAX || output.isVerbose()) {
-                output.warning("line " + line + ": " + why);
-            } else if (rejectedSeen == REJECTED_NAMED_MAX + 1) {
-                output.warning("more lines are bad: -v names all");
+            return Dump.open(
+                    source, options, () -> directory.resolve("rows"), (why, line) -> reject(line, why, output));
+        } catch (ColumnAdvice.Needed e) {
+            if (!output.isJson()) {
+                output.table(options.columns().table());
+                output.line("");
             }
-        });
+            e.details().forEach(output::warning);
+            throw e;
+        }
+    }
+
+    private void reject(long line, String why, Output output) {
+        if (++rejectedSeen <= REJECTED_NAMED_MAX || output.isVerbose()) {
+            output.warning("line " + line + ": " + why);
+        } else if (rejectedSeen == REJECTED_NAMED_MAX + 1) {
+            output.warning("more lines are rejected: -v lists all of them");
+        }
+    }
+
+    /** Tells how the file was understood. A dry run shows the columns in a table instead. */
+    private void describe(Dump dump, long dumpedMicros, Output output) {
         Dump.Contents contents = dump.contents();
-        if (contents.lines() == 0
-                && contents.rejected() == 0
-                && options.columns().used().isEmpty()) {
-            throw Failure.usage("the input has no likes: did the dump fail?");
+        dump.findings().remedies().forEach(remedy -> output.warning("hint: " + remedy));
+        dump.findings().warnings().forEach(warning -> output.warning("warning: " + warning));
+        boolean archived = ArchiveOptions.isArchive(input);
+        output.note("read " + Text.count(contents.lines(), "line")
+                + (archived ? " from the archive" : " as " + contents.format()));
+        if (!archived && !dryRun) {
+            output.note(Text.printable(dump.columns().uses().entrySet().stream()
+                    .map(use -> use.getKey() + (use.getKey().equals(use.getValue()) ? "" : " (" + use.getValue() + ")"))
+                    .collect(Collectors.joining(", ", "columns: ", ""))));
         }
-        String columns = options.columns().used();
-        String how = ArchiveOptions.isArchive(input)
-                ? " from the archive"
-                : " as " + contents.format() + (columns.isEmpty() ? "" : ": " + columns);
-        output.note("read " + Text.count(contents.lines(), "line") + how);
+        if (!reading.conditions.isEmpty()) {
+            output.note("--where left out " + Text.count(contents.filtered(), "row"));
+        }
+        if (contents.superseded() > 0) {
+            output.note("later actions replaced " + Text.count(contents.superseded(), "earlier one"));
+        }
         if (contents.undated() > 0) {
-            output.note("the time of the dump, " + Dates.text(options.dumpedMicros()) + ", is the date of "
-                    + Text.count(contents.undated(), "line") + (asOf == null ? " (change it with --as-of)" : ""));
+            output.note("the time of the dump, " + Dates.text(dumpedMicros) + ", is the date of "
+                    + Text.count(contents.undated(), "line")
+                    + (reading.asOf == null ? " (change it with --as-of)" : ""));
         }
-        if (contents.lowTotals() > 0) {
-            output.warning("the file has more likers than the total says for "
-                    + Text.count(contents.lowTotals(), "post") + ": the likers count");
+    }
+
+    /** Rejected lines often mean that the others were misread as well, and an import cannot be undone. */
+    private void requireValid(Dump dump) {
+        if (rejectedSeen > 0 && !skipRejected) {
+            throw new Failure(
+                    ExitCode.NO,
+                    Text.count(rejectedSeen, "line") + " rejected, so nothing was imported: correct the file or the"
+                            + " options"
+                            + (dump.contents().lines() > 0
+                                    ? ", or import only the valid lines with --skip-rejected"
+                                    : ""));
         }
-        return dump;
     }
 
     private int move(Dump dump, long dumpedMicros, List<CellNodes> nodes, List<String> names, Output output) {
         long start = shell.time().nanos();
         Transfer transfer = new Transfer(dump, shell.time(), timeoutOr(PATIENCE), output);
+        transfer.findOrphans(
+                nodes.get(0),
+                orphan -> reject(
+                        orphan.number(),
+                        "the comment " + orphan.line().requiredComment().orElseThrow()
+                                + " is not under this post, neither in the file nor in the cluster",
+                        output));
         OptionalLong guard = force ? OptionalLong.empty() : OptionalLong.of(dumpedMicros);
         Optional<Tally> written = Optional.empty();
         if (!dryRun && !check) {
+            requireValid(dump);
             written = Optional.of(transfer.write(nodes.get(0), guard, () -> Failure.refused(tooOld(dumpedMicros))));
         }
         long sent = shell.time().nanos();
@@ -279,8 +267,8 @@ public final class ImportCommand extends ClientCommand {
         Comparison found = written.isPresent() && nodes.size() == 1
                 ? new Comparison(List.of(written.get()), 0)
                 : transfer.compare(nodes, dryRun ? guard : OptionalLong.empty(), !dryRun);
-        Report report = new Report(
-                dump.contents(),
+        ImportReport report = new ImportReport(
+                dump,
                 written.map(tally -> tally.count(Outcome.ADDED)).orElse(0L),
                 names,
                 found,
@@ -293,6 +281,14 @@ public final class ImportCommand extends ClientCommand {
         if (output.isJson()) {
             output.json(report.json(faults.isEmpty()));
         } else {
+            if (dryRun && !ArchiveOptions.isArchive(input)) {
+                output.table(dump.columns().table());
+                output.line("");
+                if (!dump.contents().samples().isEmpty()) {
+                    output.table(report.samples());
+                    output.line("");
+                }
+            }
             output.table(report.table(dryRun, !ArchiveOptions.isArchive(input)));
             output.verdict(faults.isEmpty(), verdict(report, faults));
         }
@@ -305,9 +301,11 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /** Why the exit code is 1. */
-    private List<String> faults(Report report) {
+    private List<String> faults(ImportReport report) {
         Map<String, Long> lines = new LinkedHashMap<>();
-        lines.put("rejected", report.contents().rejected() + report.most(Outcome.FUTURE));
+        lines.put(
+                "rejected",
+                report.dump().findings().rejected() + report.most(Outcome.FUTURE) + report.most(Outcome.ORPHAN));
         lines.put("too old", report.most(Outcome.TOO_OLD));
         if (!dryRun) {
             lines.put("missing", report.most(Outcome.MISSING));
@@ -324,97 +322,19 @@ public final class ImportCommand extends ClientCommand {
                 .toList();
     }
 
-    private String verdict(Report report, List<String> faults) {
+    private String verdict(ImportReport report, List<String> faults) {
         String done = dryRun
                 ? "would add " + Text.count(report.found().tallies().get(0).count(Outcome.MISSING), "line")
                 : check
-                        ? "compared " + Text.count(report.contents().lines(), "line")
+                        ? "compared " + Text.count(report.dump().contents().lines(), "line")
                         : "added " + Text.count(report.added(), "line") + " in " + Text.seconds(report.writing());
+        int warnings = report.dump().findings().warnings().size();
+        done += warnings == 0 ? "" : ", with " + Text.count(warnings, "warning");
         if (!faults.isEmpty()) {
             return done + "; " + String.join(", ", faults);
         }
         return dryRun
                 ? done + "; nothing was written"
                 : done + "; nothing is missing in " + String.join(", ", report.names());
-    }
-
-    /** @param names of the nodes, in the order of the tallies */
-    private record Report(
-            Dump.Contents contents,
-            long added,
-            List<String> names,
-            Comparison found,
-            Duration writing,
-            Duration comparing) {
-        /** The largest count of an outcome at one node. */
-        long most(Outcome outcome) {
-            return found.tallies().stream()
-                    .mapToLong(tally -> tally.count(outcome))
-                    .max()
-                    .orElse(0);
-        }
-
-        /** @param hasLines whether the user has a file in which to look lines up */
-        Table table(boolean dryRun, boolean hasLines) {
-            List<String> headings = new ArrayList<>(List.of("LINES"));
-            headings.addAll(names);
-            headings.add("");
-            Table table = new Table(headings);
-            for (Outcome outcome : Outcome.values()) {
-                if (most(outcome) > 0 || outcome == Outcome.THERE) {
-                    List<Object> cells = new ArrayList<>(List.of(words(outcome, dryRun)));
-                    found.tallies().forEach(tally -> cells.add(tally.count(outcome)));
-                    boolean usual = outcome == Outcome.ADDED || outcome == Outcome.THERE;
-                    cells.add(usual || !hasLines ? "" : examples(outcome));
-                    table.row(cells);
-                }
-            }
-            return table;
-        }
-
-        private static String words(Outcome outcome, boolean dryRun) {
-            return switch (outcome) {
-                case ADDED -> "added";
-                case MISSING -> dryRun ? "would be added" : "missing";
-                case THERE -> "there, as in the file";
-                case OTHER_DATE -> "there, with another date";
-                case OVERRULED -> "overruled by a newer tap";
-                case FORGOTTEN -> "forgotten user or post";
-                case TOO_OLD -> "too old to add";
-                case FUTURE -> "rejected: in the future";
-            };
-        }
-
-        private String examples(Outcome outcome) {
-            return found.tallies().stream()
-                    .flatMap(tally -> tally.firstLines(outcome).stream())
-                    .distinct()
-                    .sorted()
-                    .limit(5)
-                    .map(String::valueOf)
-                    .collect(Collectors.joining(", ", "see line ", ""));
-        }
-
-        Map<String, Object> json(boolean right) {
-            Map<String, Object> nodes = new LinkedHashMap<>();
-            for (int i = 0; i < names.size(); i++) {
-                Map<String, Long> counts = new LinkedHashMap<>();
-                for (Outcome outcome : Outcome.values()) {
-                    counts.put(outcome.label(), found.tallies().get(i).count(outcome));
-                }
-                nodes.put(names.get(i), counts);
-            }
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("right", right);
-            json.put("lines", contents.lines());
-            json.put("rejected", contents.rejected());
-            json.put("undated", contents.undated());
-            json.put("added", added);
-            json.put("differing", found.differing());
-            json.put("nodes", nodes);
-            json.put("write_ms", writing.toMillis());
-            json.put("compare_ms", comparing.toMillis());
-            return json;
-        }
     }
 }

@@ -8,37 +8,43 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A temporary directory that only its owner can read. It is removed when it is closed, or when the process is stopped. */
+/**
+ * A temporary directory that only its owner can read. It is created when it is first needed, and removed when it is closed
+ * or the process is stopped.
+ */
 final class Scratch implements AutoCloseable {
-    private final Path directory;
+    private final Path parent;
     private final Output output;
+    private Path directory;
 
-    /**
-     * @param parent the value of {@code --scratch}; {@code null} for Java's temporary directory
-     * @throws Failure if the directory cannot be created
-     */
+    /** @param parent the value of {@code --scratch}; {@code null} for Java's temporary directory */
     Scratch(Path parent, Shell shell, Output output) {
-        Path in = parent == null ? Path.of(System.getProperty("java.io.tmpdir")) : parent;
-        try {
-            if (!Files.isDirectory(in)) {
-                Files.createDirectories(in);
-            }
-            directory = Files.createTempDirectory(in, "likewise-scratch-");
-        } catch (IOException e) {
-            throw Failure.usage("cannot use " + in + " (" + Failure.fileReason(e) + "): give another --scratch", e);
-        }
+        this.parent = parent == null ? Path.of(System.getProperty("java.io.tmpdir")) : parent;
         this.output = output;
         shell.stop().onStop(this::close);
     }
 
-    Path resolve(String name) {
-        return directory.resolve(name);
+    /** @throws Failure if the directory cannot be created */
+    synchronized Path resolve(String name) {
+        try {
+            if (directory == null) {
+                if (!Files.isDirectory(parent)) {
+                    Files.createDirectories(parent);
+                }
+                directory = Files.createTempDirectory(parent, "likewise-scratch-");
+            }
+            return directory.resolve(name);
+        } catch (IOException e) {
+            throw Failure.usage("cannot use " + parent + " (" + Failure.fileReason(e) + "): give another --scratch", e);
+        }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         try {
-            Trees.remove(directory);
+            if (directory != null) {
+                Trees.remove(directory);
+            }
         } catch (IOException e) {
             output.warning("cannot remove " + directory + " (" + Failure.fileReason(e) + "): remove it yourself");
         }

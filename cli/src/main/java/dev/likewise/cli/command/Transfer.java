@@ -3,6 +3,7 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.dump.Dump;
+import dev.likewise.cli.dump.Dump.Entry;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.ProgressBar;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * Sends the lines of a dump to nodes, to write them or to compare them. The caller's thread reads the next batch while
- * one other thread sends. So the nodes get the lines in the order of the file.
+ * one other thread sends. So the nodes get the lines in the order of the dump.
  */
 final class Transfer {
     private static final int BATCH_LINES = 8_192;
@@ -41,11 +42,12 @@ final class Transfer {
         private final long[] counts = new long[Outcome.values().length];
         private final Map<Outcome, List<Long>> first = new EnumMap<>(Outcome.class);
 
-        private void add(List<Outcome> outcomes, List<Long> numbers) {
-            for (int i = 0; i < numbers.size(); i++) {
+        private void add(List<Outcome> outcomes, List<Entry> batch) {
+            for (int i = 0; i < batch.size(); i++) {
                 Outcome outcome = outcomes.get(i);
                 if (counts[index(outcome)]++ < NAMED_MAX) {
-                    first.computeIfAbsent(outcome, none -> new ArrayList<>()).add(numbers.get(i));
+                    first.computeIfAbsent(outcome, none -> new ArrayList<>())
+                            .add(batch.get(i).number());
                 }
             }
         }
@@ -71,12 +73,6 @@ final class Transfer {
      */
     record Comparison(List<Tally> tallies, long differing) {}
 
-    private record Batch(List<DumpLine> lines, List<Long> numbers) {
-        Batch() {
-            this(new ArrayList<>(BATCH_LINES), new ArrayList<>(BATCH_LINES));
-        }
-    }
-
     private final Dump dump;
     private final Time time;
     private final Duration patience;
@@ -93,6 +89,23 @@ final class Transfer {
     }
 
     /**
+     * Finds the lines that require a comment which is neither in the file nor in the cluster. It writes nothing.
+     *
+     * @param orphans called on another thread, before this method returns
+     */
+    void findOrphans(CellNodes node, Consumer<Entry> orphans) {
+        new Pass("references checked", dump.contents().unresolved(), batch -> {
+                    List<Outcome> outcomes = ask(node, batch, true, OptionalLong.empty());
+                    for (int i = 0; i < batch.size(); i++) {
+                        if (outcomes.get(i) == Outcome.ORPHAN) {
+                            orphans.accept(batch.get(i));
+                        }
+                    }
+                })
+                .run(dump::forEachUnresolved);
+    }
+
+    /**
      * Imports all lines.
      *
      * @param dumpedMicros see {@link AdminClient#importLines}
@@ -100,13 +113,13 @@ final class Transfer {
      */
     Tally write(CellNodes node, OptionalLong dumpedMicros, Supplier<Failure> tooOld) {
         Tally tally = new Tally();
-        new Pass("lines sent", batch -> {
-                    tally.add(ask(node, batch.lines(), false, dumpedMicros), batch.numbers());
+        new Pass("lines sent", dump.contents().lines(), batch -> {
+                    tally.add(ask(node, batch, false, dumpedMicros), batch);
                     if (tally.count(Outcome.TOO_OLD) > 0) {
                         throw tooOld.get();
                     }
                 })
-                .run();
+                .run(dump::forEach);
         return tally;
     }
 
@@ -119,20 +132,20 @@ final class Transfer {
         List<Tally> tallies = nodes.stream().map(node -> new Tally()).toList();
         waits = wait;
         differing = 0;
-        new Pass("lines compared", batch -> {
+        new Pass("lines compared", dump.contents().lines(), batch -> {
                     List<List<Outcome>> answers = new Polling(time, waits ? patience : Duration.ZERO)
                             .until(
                                     all -> differences(all) == 0,
                                     () -> nodes.stream()
-                                            .map(node -> ask(node, batch.lines(), true, dumpedMicros))
+                                            .map(node -> ask(node, batch, true, dumpedMicros))
                                             .toList());
                     differing += differences(answers);
                     waits &= differing == 0;
                     for (int i = 0; i < nodes.size(); i++) {
-                        tallies.get(i).add(answers.get(i), batch.numbers());
+                        tallies.get(i).add(answers.get(i), batch);
                     }
                 })
-                .run();
+                .run(dump::forEach);
         return new Comparison(tallies, differing);
     }
 
@@ -150,39 +163,47 @@ final class Transfer {
         return found;
     }
 
-    private List<Outcome> ask(CellNodes node, List<DumpLine> lines, boolean dryRun, OptionalLong dumpedMicros) {
-        return new Polling(time, patience)
+    private List<Outcome> ask(CellNodes node, List<Entry> batch, boolean dryRun, OptionalLong dumpedMicros) {
+        List<DumpLine> lines = batch.stream().map(Entry::line).toList();
+        List<Outcome> outcomes = new ArrayList<>(new Polling(time, patience)
                 .patiently(
                         () -> node.importLines(lines, dryRun, dumpedMicros),
-                        why -> output.note(why.getMessage() + "; trying again"));
+                        why -> output.note(why.getMessage() + "; trying again")));
+        for (int i = 0; i < batch.size(); i++) {
+            // The node cannot know a comment that a dry run has sent in an earlier batch.
+            if (dryRun && outcomes.get(i) == Outcome.ORPHAN && batch.get(i).commentInFile()) {
+                outcomes.set(i, Outcome.MISSING);
+            }
+        }
+        return outcomes;
     }
 
     /** One reading of the dump, with its progress. */
     private final class Pass {
-        private final Consumer<Batch> send;
+        private final Consumer<List<Entry>> send;
         private final ProgressBar bar;
         private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import"));
         private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
-        private Batch batch = new Batch();
+        private List<Entry> batch = new ArrayList<>();
         private int batchBytes;
         private long done;
         private long loggedNanos = time.nanos();
 
-        Pass(String noun, Consumer<Batch> send) {
+        Pass(String noun, long lines, Consumer<List<Entry>> send) {
             this.send = send;
-            this.bar = new ProgressBar(dump.contents().lines(), noun, time.nanos());
+            this.bar = new ProgressBar(lines, noun, time.nanos());
         }
 
-        void run() {
+        void run(Consumer<Consumer<Entry>> source) {
             try {
-                dump.forEach((line, number) -> {
-                    if (batchBytes + line.bytesMax() > BATCH_BYTES_MAX) {
+                source.accept(entry -> {
+                    int bytes = entry.line().bytesMax();
+                    if (batchBytes + bytes > BATCH_BYTES_MAX) {
                         flush();
                     }
-                    batchBytes += line.bytesMax();
-                    batch.lines().add(line);
-                    batch.numbers().add(number);
-                    if (batch.lines().size() == BATCH_LINES) {
+                    batchBytes += bytes;
+                    batch.add(entry);
+                    if (batch.size() == BATCH_LINES) {
                         flush();
                     }
                 });
@@ -199,15 +220,15 @@ final class Transfer {
         }
 
         private void flush() {
-            Batch full = batch;
-            batch = new Batch();
+            List<Entry> full = batch;
+            batch = new ArrayList<>();
             batchBytes = 0;
             sending.join();
-            if (!full.lines().isEmpty()) {
+            if (!full.isEmpty()) {
                 sending = CompletableFuture.runAsync(
                         () -> {
                             send.accept(full);
-                            show(full.lines().size());
+                            show(full.size());
                         },
                         sender);
             }

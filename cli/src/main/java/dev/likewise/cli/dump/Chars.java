@@ -1,18 +1,22 @@
 package dev.likewise.cli.dump;
 
+import dev.likewise.cli.shell.Failure;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
-/** The characters of a file in UTF-8, which may be gzipped. It counts lines, and keeps no line. For one thread. */
+/** The characters of a text file, which may be gzipped. It counts lines, and keeps no line. For one thread. */
 final class Chars implements Closeable {
     static final int END = -1;
 
@@ -21,38 +25,94 @@ final class Chars implements Closeable {
 
     private static final int BUFFER = 1 << 16;
 
-    /** Stands for bytes that are not UTF-8. No id may have this half of a pair, so such an id is refused. */
-    static final String NOT_UTF8 = "\uDC00";
+    static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    /** Replaces bytes that are not valid in the encoding. Valid text never has this half of a surrogate pair alone. */
+    private static final String UNDECODABLE = "\uDC00";
+
+    private static final int SIGNATURE_BYTES = 16;
+
+    /** The first bytes of files that are not text, in ISO 8859-1, with what to do instead. */
+    private static final Map<String, String> BINARY_FORMATS = Map.of(
+            "PK\3\4", "an Excel workbook or a ZIP archive: save the sheet as CSV UTF-8, or unpack the archive",
+            "\u00D0\u00CF\21\u00E0", "an Excel workbook: save the sheet as CSV UTF-8",
+            "PGDMP", "in pg_dump's custom format: convert it with pg_restore --data-only --file -",
+            "PGCOPY\n", "in COPY's binary format: use COPY with (FORMAT csv, HEADER)",
+            "PAR1\25", "in Parquet format: convert it to CSV",
+            "SQLite format 3", "an SQLite database: select the likes with sqlite3 -csv -header",
+            "(\u00B5/\u00FD", "compressed with Zstandard: decompress it with zstd -d",
+            "\u00FD7zXZ", "compressed with xz: decompress it with xz -d",
+            "BZh91AY", "compressed with bzip2: decompress it with bzip2 -d");
 
     private final Reader reader;
+    private final Charset charset;
     private final char[] buffer = new char[BUFFER];
     private int at;
     private int end;
     private long line = 1;
+    private boolean atLineStart = true;
 
-    private Chars(Reader reader) {
-        this.reader = reader;
+    private Chars(InputStream in, Charset charset) {
+        this.charset = charset;
+        reader = new InputStreamReader(
+                in,
+                charset.newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                        .replaceWith(UNDECODABLE));
     }
 
-    static Chars open(Path file) throws IOException {
+    /**
+     * @param encoding applies unless the file has a byte order mark
+     * @throws Failure if the file has a well-known binary format
+     */
+    static Chars open(Path file, Charset encoding) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER);
         try {
-            in.mark(2);
-            boolean gzipped = (in.read() | in.read() << 8) == GZIPInputStream.GZIP_MAGIC;
-            in.reset();
-            Chars chars = new Chars(new InputStreamReader(
-                    gzipped ? new GZIPInputStream(in, BUFFER) : in,
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .onMalformedInput(CodingErrorAction.REPLACE)
-                            .replaceWith(NOT_UTF8)));
-            // Spreadsheets begin with a byte order mark.
-            chars.skip('\uFEFF');
-            return chars;
-        } catch (IOException e) {
+            if (signature(in).startsWith("\37\u008B")) {
+                in = new BufferedInputStream(new GZIPInputStream(in, BUFFER), BUFFER);
+            }
+            String signature = signature(in);
+            BINARY_FORMATS.forEach((start, what) -> {
+                if (signature.startsWith(start)) {
+                    throw Failure.usage("the file is " + what);
+                }
+            });
+            for (Charset marked :
+                    List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+                String mark = new String(BYTE_ORDER_MARK.getBytes(marked), StandardCharsets.ISO_8859_1);
+                if (signature.startsWith(mark)) {
+                    in.skipNBytes(mark.length());
+                    return new Chars(in, marked);
+                }
+            }
+            return new Chars(in, encoding);
+        } catch (IOException | Failure e) {
             in.close();
             throw e;
         }
+    }
+
+    private static String signature(InputStream in) throws IOException {
+        in.mark(SIGNATURE_BYTES);
+        byte[] bytes = in.readNBytes(SIGNATURE_BYTES);
+        in.reset();
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Whether a text came from bytes that are not valid in the file's encoding. */
+    static boolean isUndecodable(String text) {
+        return text.contains(UNDECODABLE)
+                && !StandardCharsets.UTF_8.newEncoder().canEncode(text);
+    }
+
+    boolean isUtf16() {
+        return charset.name().startsWith("UTF-16");
+    }
+
+    /** Whether the last character taken was a line break, or none was taken yet. */
+    boolean isAtLineStart() {
+        return atLineStart;
     }
 
     /** The number of the line of the next character, from 1. */
@@ -76,6 +136,7 @@ final class Chars implements Closeable {
         int c = peek();
         at += c == END ? 0 : 1;
         line += c == '\n' ? 1 : 0;
+        atLineStart = c == END ? atLineStart : c == '\n';
         return c;
     }
 
@@ -95,6 +156,7 @@ final class Chars implements Closeable {
             while (at < end && buffer[at] != stop && buffer[at] != '\n') {
                 at++;
             }
+            atLineStart &= at == from;
             String piece = new String(buffer, from, Math.min(at - from, TEXT_CHARS_MAX + 1 - text.length()));
             text = text.isEmpty() ? piece : text.concat(piece);
             if (at < end) {
@@ -108,6 +170,15 @@ final class Chars implements Closeable {
     String restOfLine() throws IOException {
         String text = until('\n');
         next();
+        return text;
+    }
+
+    /** Takes the next line that is not empty; returns the empty string at the end. */
+    String nextFilledLine() throws IOException {
+        String text = "";
+        while (text.isEmpty() && peek() != END) {
+            text = restOfLine();
+        }
         return text;
     }
 

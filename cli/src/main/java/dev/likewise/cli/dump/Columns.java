@@ -1,136 +1,271 @@
 package dev.likewise.cli.dump;
 
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
-import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Tells from its name what a column means. It guesses only if one column fits; otherwise the user must say it. */
+/**
+ * The columns of one dump. Each must have a role, filter the rows, or be ignored explicitly, because any other column
+ * might say that some rows are not likes. For one thread.
+ */
 public final class Columns {
-    /** Files with ever new member names must not fill the memory. */
-    private static final int REMEMBERED_MAX = 10_000;
+    /** Bounds the memory for a file with ever new names. */
+    static final int COLUMNS_MAX = 1_000;
 
-    /** Names that show that some rows are no likes. */
-    private static final Set<String> ACTIONS = Set.of(
-            "action",
-            "op",
-            "event",
-            "eventtype",
-            "liked",
-            "unliked",
-            "active",
-            "isactive",
-            "deleted",
-            "isdeleted",
-            "deletedat",
-            "unlikedat");
+    private static final int NAME_CHARS_MAX = 100;
+    private static final Pattern CONDITION = Pattern.compile("([^=!]+)(!?=)(.*)");
 
-    /** What a column means. The usual names are in lower case, without other signs, and without a last "id". */
-    public enum Role {
-        POST(
-                "post item article object target likeable likable votable status video photo comment content product page story entity subject slug"),
-        USER("user uid member account liker voter profile actor customer person username"),
-        DATE("date time timestamp ts tsms at dateus created createdat createdon createtime insertedat likedat likedon"),
-        BASE_COUNT("basecount base"),
-        TOTAL("total count likes likecount likescount totallikes numlikes"),
-        SETTING("setting"),
-        REACTION_KIND("reactionkind"),
-        SETTING_KEY("settingkey"),
-        SETTING_VALUE("settingvalue"),
-        SKIP("");
+    /** Characters that would keep the user from naming a column in an option. */
+    private static final Pattern UNUSABLE = Pattern.compile("[,=!\\p{Cc}\\p{Cf}\\p{Cs}]");
 
-        private final String names;
-
-        Role(String names) {
-            this.names = " " + names + " ";
+    /** The conditions of {@code --where} for one column. The empty string stands for all missing values. */
+    private record Filter(Set<String> wanted, Set<String> unwanted) {
+        boolean accepts(String field) {
+            return (wanted.isEmpty() || contains(wanted, field)) && !contains(unwanted, field);
         }
 
-        String label() {
-            return name().toLowerCase(Locale.ROOT);
+        /** A value of a condition that differs from the field only in case or padding. */
+        Optional<String> nearMiss(String field) {
+            return wanted.contains(field) || unwanted.contains(field)
+                    ? Optional.empty()
+                    : Stream.concat(wanted.stream(), unwanted.stream())
+                            .filter(field.strip()::equalsIgnoreCase)
+                            .findFirst();
+        }
+
+        private static boolean contains(Set<String> values, String field) {
+            return values.contains(field) || (Column.isMissing(field) && values.contains(""));
         }
     }
 
-    private final Set<Role> givenRoles;
-    private final Map<String, Role> roles = new HashMap<>();
-    private final Map<Role, String> found = new EnumMap<>(Role.class);
+    private final Map<String, Role> assigned = new LinkedHashMap<>();
+    private final Map<String, Filter> filters = new LinkedHashMap<>();
+    private final List<String> ignored;
+    private final Map<String, Column> columns = new LinkedHashMap<>();
+    private boolean anyUndecided;
+
+    // Consecutive objects of NDJSON usually have the same members.
+    private List<String> lastNames = List.of();
+    private List<Column> lastColumns = List.of();
 
     /**
-     * @param given the meaning of some columns, by name, as the user wrote it
-     * @throws Failure if a meaning is unknown
+     * @param roles the labels of roles by column name, from {@code --column}
+     * @param conditions {@code NAME=VALUE} or {@code NAME!=VALUE}, from {@code --where}
+     * @param ignored column names, from {@code --ignore}
+     * @throws Failure if an option is malformed or contradicts another
      */
-    public Columns(Map<String, String> given) {
-        given.forEach(
-                (name, label) -> roles.put(
-                        name,
-                        Arrays.stream(Role.values())
-                                .filter(role -> role.label().equals(label))
-                                .findFirst()
-                                .orElseThrow(
-                                        () -> Failure.usage(
-                                                "--column: '" + label
-                                                        + "' (expected: NAME=post, user, date, base_count, total, setting, reaction_kind, setting_key, setting_value or skip)"))));
-        givenRoles = Set.copyOf(roles.values());
-    }
-
-    /** @throws Failure if the column shows a log of actions, or means the same as another column */
-    Role roleOf(String name) {
-        Role role = roles.get(name);
-        if (role == null) {
-            role = guess(name);
-            if (roles.size() < REMEMBERED_MAX) {
-                roles.put(name, role);
+    public Columns(Map<String, String> roles, List<String> conditions, List<String> ignored) {
+        roles.forEach((name, label) -> assigned.put(name, Role.labelled(label)));
+        for (String condition : conditions) {
+            Matcher parts = CONDITION.matcher(condition);
+            if (!parts.matches()) {
+                throw Failure.usage("--where: '" + condition + "' (expected: NAME=VALUE or NAME!=VALUE)");
+            }
+            Filter filter = filters.computeIfAbsent(
+                    parts.group(1), name -> new Filter(new LinkedHashSet<>(), new LinkedHashSet<>()));
+            (parts.group(2).equals("=") ? filter.wanted() : filter.unwanted()).add(parts.group(3));
+        }
+        for (String name : ignored) {
+            if (assigned.containsKey(name) || filters.containsKey(name)) {
+                throw Failure.usage("--ignore " + name + " contradicts --column or --where: give only one of them");
             }
         }
-        found.putIfAbsent(role, name);
-        return role;
+        this.ignored = List.copyOf(ignored);
     }
 
-    private Role guess(String name) {
-        String plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
-        String shown = Text.printable(name);
-        if (ACTIONS.contains(plain)) {
-            throw Failure.usage(
-                    "the column '" + shown + "' shows that some rows are no likes, but an import is a set of"
-                            + " likes: dump only the living likes, or play a log of actions with 'likewise replay'. If all rows"
-                            + " are likes, give --column " + shown + "=skip");
+    /**
+     * The columns for the names of a header or of a JSON object. An empty name becomes {@code column3}, after its
+     * position, and a repeated name becomes {@code id.2}.
+     *
+     * @throws Failure if there are too many columns, or two of these have the same role
+     */
+    List<Column> bind(List<String> header) {
+        if (!header.equals(lastNames)) {
+            requireFewColumns(header.size());
+            List<String> names = uniqueNames(header);
+            Map<String, Role> guessed = guess(names);
+            List<Column> bound = names.stream()
+                    .map(name -> columns.computeIfAbsent(name, added -> column(name, guessed)))
+                    .toList();
+            requireFewColumns(columns.size());
+            requireDistinctRoles(bound);
+            lastNames = List.copyOf(header);
+            lastColumns = bound;
         }
-        String stem = " " + plain.replaceFirst("(?<=..)id$", "") + " ";
+        return lastColumns;
+    }
+
+    private static void requireFewColumns(int count) {
+        if (count > COLUMNS_MAX) {
+            throw Failure.usage("the file has more than " + Text.grouped(COLUMNS_MAX)
+                    + " columns: dump only the post, the user and the date");
+        }
+    }
+
+    private List<String> uniqueNames(List<String> header) {
+        Set<String> names = new LinkedHashSet<>();
+        for (String written : header) {
+            String name = written.strip();
+            if (!columns.containsKey(name)) {
+                name = UNUSABLE.matcher(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)))
+                        .replaceAll("_");
+            }
+            String base = name.isEmpty() ? "column" + (names.size() + 1) : name;
+            String unique = base;
+            for (int n = 2; !names.add(unique); n++) {
+                unique = base + "." + n;
+            }
+        }
+        return List.copyOf(names);
+    }
+
+    /** Gives each role that is still free to the new column whose name suggests it most reliably. */
+    private Map<String, Role> guess(List<String> names) {
+        List<String> candidates = names.stream()
+                .filter(name -> !columns.containsKey(name) && !assigned.containsKey(name) && !ignored.contains(name))
+                .toList();
+        Map<String, Role> guessed = new HashMap<>();
         for (Role role : Role.values()) {
-            if (role != Role.SKIP && role.names.contains(stem) && !givenRoles.contains(role)) {
-                if (found.containsKey(role)) {
-                    throw Failure.usage("both '" + Text.printable(found.get(role)) + "' and '" + shown + "' may be the "
-                            + role.label() + ": choose one, as in --column " + shown + "=" + role.label());
-                }
-                return role;
+            if (!candidates.isEmpty()
+                    && !assigned.containsValue(role)
+                    && with(role).isEmpty()) {
+                candidates.stream()
+                        .filter(name -> Role.suggestedBy(name).equals(Optional.of(role)))
+                        .min(Comparator.comparingInt(role::rank))
+                        .ifPresent(name -> guessed.put(name, role));
             }
         }
-        return Role.SKIP;
-    }
-
-    /** @throws Failure if these columns cannot make a line */
-    List<Role> rolesOf(List<String> names) {
-        List<Role> all = names.stream().map(this::roleOf).toList();
-        boolean whose = all.contains(Role.USER) || all.contains(Role.BASE_COUNT) || all.contains(Role.TOTAL);
-        if (!all.contains(Role.POST) || !whose) {
-            String lacking = all.contains(Role.POST) ? "user" : "post";
-            throw Failure.usage("no column for the " + lacking + " among '"
-                    + Text.cut(Text.printable(String.join(",", names)), 80) + "': name it with --column NAME=" + lacking
-                    + ". If the file has no header, give one, as in --header post,user,date");
+        // Beside a user, a bare count may as well be how often that user has clicked.
+        if (guessed.containsValue(Role.USER) || assigned.containsValue(Role.USER)) {
+            guessed.keySet().removeIf(name -> Role.simplified(name).matches("count|likes"));
         }
-        return all;
+        return guessed;
     }
 
-    /** The columns that were used so far, like {@code post from story_id, user from user_id}. */
-    public String used() {
-        return found.entrySet().stream()
-                .filter(column -> column.getKey() != Role.SKIP)
-                .map(column -> column.getKey().label() + " from " + Text.printable(column.getValue()))
-                .collect(Collectors.joining(", "));
+    private Column column(String name, Map<String, Role> guessed) {
+        Optional<Role> role = Optional.ofNullable(assigned.getOrDefault(name, guessed.get(name)));
+        Column column = new Column(name, role, filters.containsKey(name), ignored.contains(name));
+        anyUndecided |= column.isUndecided();
+        return column;
+    }
+
+    private static void requireDistinctRoles(List<Column> row) {
+        Set<Role> seen = EnumSet.noneOf(Role.class);
+        for (Column column : row) {
+            if (column.role().isPresent() && !seen.add(column.role().get())) {
+                throw Failure.usage("several columns are the "
+                        + column.role().get().label() + ": give that role to only one of them with --column");
+            }
+        }
+    }
+
+    /** The first column with a role, among those seen so far. */
+    Optional<Column> with(Role role) {
+        return columns.values().stream().filter(column -> column.is(role)).findFirst();
+    }
+
+    /** The columns seen so far, in the order of the file. */
+    List<Column> all() {
+        return List.copyOf(columns.values());
+    }
+
+    List<String> names() {
+        return List.copyOf(columns.keySet());
+    }
+
+    boolean anyUndecided() {
+        return anyUndecided;
+    }
+
+    /**
+     * Whether a row meets the conditions of {@code --where}.
+     *
+     * @throws Rejection if a condition is probably misspelled, or would hide an unlike
+     */
+    boolean accepts(Row row) {
+        List<String> failed = new ArrayList<>(0);
+        filters.forEach((name, filter) -> {
+            String field = row.get(name);
+            filter.nearMiss(field).ifPresent(value -> {
+                throw new Rejection(
+                        name + ": " + Suspicion.shown(field) + " almost matches '" + value + "' of --where",
+                        "--where compares exactly, so give it each spelling that occurs in the file");
+            });
+            if (!filter.accepts(field)) {
+                failed.add(name);
+            }
+        });
+        if (failed.size() == 1) {
+            String name = failed.get(0);
+            boolean isAction = columns.containsKey(name) && columns.get(name).is(Role.ACTION);
+            if (LineParser.isUnlikeWord(row.get(name)) || (isAction && Column.isFalse(row.get(name)))) {
+                throw new Rejection(
+                        "--where would leave out this unlike, and keep the like that it removes",
+                        "to apply the unlikes, replace the --where for " + name + " with "
+                                + ColumnAdvice.option("--column", name + "=action"));
+            }
+        }
+        return failed.isEmpty();
+    }
+
+    /** @throws Failure if an option names a column that the file does not have */
+    void requireNamedColumns() {
+        requireColumns("--column", assigned.keySet());
+        requireColumns("--where", filters.keySet());
+        requireColumns("--ignore", ignored);
+    }
+
+    private void requireColumns(String option, Iterable<String> names) {
+        for (String name : names) {
+            if (!columns.containsKey(name)) {
+                throw Failure.usage(option + ": the file has no column '" + name + "' (expected: one of "
+                        + Text.cut(String.join(", ", columns.keySet()), 400) + ")");
+            }
+        }
+    }
+
+    /** How each column is used, by name: the label of a role, a filter, {@code ignored}, or {@code ?}. */
+    public Map<String, String> uses() {
+        Map<String, String> uses = new LinkedHashMap<>();
+        columns.forEach((name, column) -> uses.put(name, use(column)));
+        return uses;
+    }
+
+    private String use(Column column) {
+        List<String> parts = new ArrayList<>();
+        column.role().ifPresent(role -> parts.add(role.label()));
+        Filter filter = filters.get(column.name());
+        if (filter != null && !filter.wanted().isEmpty()) {
+            parts.add("only " + alternatives(filter.wanted()));
+        }
+        if (filter != null && !filter.unwanted().isEmpty()) {
+            parts.add("not " + alternatives(filter.unwanted()));
+        }
+        return column.isUsed() ? String.join(", ", parts) : column.isUndecided() ? "?" : "ignored";
+    }
+
+    private static String alternatives(Set<String> values) {
+        return values.stream().map(value -> value.isEmpty() ? "(empty)" : value).collect(Collectors.joining(" or "));
+    }
+
+    /** Each column with its use and its first values. */
+    public Table table() {
+        Table table = new Table("COLUMN", "READ AS", "VALUES");
+        columns.values().forEach(column -> table.row(column.name(), use(column), column.summary()));
+        return table;
     }
 }

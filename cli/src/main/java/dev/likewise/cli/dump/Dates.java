@@ -1,9 +1,9 @@
 package dev.likewise.cli.dump;
 
-import dev.likewise.cli.shell.Text;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -11,6 +11,9 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Dates in dumps, as microseconds since 1970. An import reads each date up to four times. This class reads the digits
@@ -27,24 +30,111 @@ public final class Dates {
     private static final DateTimeFormatter TEXT =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
+    /** Longer texts are not dates, and would be slow to parse as numbers. */
+    private static final int TEXT_CHARS_MAX = 64;
+
+    /** How spreadsheets write dates, such as {@code 31.01.24 09:30} or {@code 1/31/2024 9:30:00 AM}. */
+    private static final Pattern LOCAL =
+            Pattern.compile("([0-9]{4}|[0-9]{1,2})[./-]([0-9]{1,2})[./-]([0-9]{4}|[0-9]{1,2})"
+                    + "(?:,? ([0-9]{1,2}):([0-9]{2})(?::([0-9]{2}))?(?:[ \\u202F]?([AaPp])[Mm])?)?");
+
+    /** A spreadsheet's number of days since 1900, a number that it has rounded, or a column that was too narrow. */
+    private static final Pattern DAMAGED =
+            Pattern.compile("[3-5][0-9]{4}([.,][0-9]+)?|[0-9][.,][0-9]{1,5}E\\+[0-9]+|#+|[0-9]{2}:[0-9]{2}[.,][0-9]");
+
+    private static final int CENTURY = 2000;
+    private static final int NOON = 12;
+
+    /** The order of the day and the month in a date that ends with the year. */
+    public enum Order {
+        DMY,
+        MDY
+    }
+
     private Dates() {}
 
+    /** As {@link #parse(String, ZoneId, Optional)}, for a date that must begin with its year. */
+    public static long parse(String text, ZoneId zone) {
+        return parse(text, zone, Optional.empty());
+    }
+
     /**
-     * Reads RFC 3339, the timestamps of SQL, a day alone, or a number since 1970. The size of a number tells its unit:
-     * seconds, milliseconds, microseconds or nanoseconds.
+     * Reads RFC 3339, the timestamps of SQL and of spreadsheets, a day alone, or a number since 1970. The size of a number
+     * tells its unit: seconds, milliseconds, microseconds or nanoseconds.
      *
      * @param zone for a date without an offset
+     * @param order without it, a date that ends with its year is rejected even if only one order fits, because the
+     *     other dates of the same file may fit both
      * @throws IllegalArgumentException with a message for the user
      */
-    public static long parse(String text, ZoneId zone) {
+    static long parse(String text, ZoneId zone, Optional<Order> order) {
         try {
-            return text.length() >= DAY_CHARS && text.charAt(4) == '-' ? calendar(text, zone) : number(text);
+            require(text.length() <= TEXT_CHARS_MAX);
+            if (isIso(text)) {
+                return calendar(text, zone);
+            }
+            Matcher local = LOCAL.matcher(text);
+            if (local.matches()) {
+                return local(local, order).atZone(zone).toEpochSecond() * MICROS_PER_SECOND;
+            }
+            if (DAMAGED.matcher(text).matches()) {
+                throw new Rejection(
+                        "date: " + Suspicion.shown(text) + " is a spreadsheet's serial number, or has lost digits",
+                        "format the dates as yyyy-mm-dd hh:mm:ss in the spreadsheet and save it again, or use the"
+                                + " original dump");
+            }
+            return number(text);
         } catch (DateTimeException | NumberFormatException | ArithmeticException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException(
-                    "date: '" + Text.cut(Text.printable(text), 40)
-                            + "' (expected: like 2024-01-31T09:30:00Z, or seconds or milliseconds since 1970)",
+                    "date: " + Suspicion.shown(text)
+                            + " (expected: like 2024-01-31T09:30:00Z, or seconds or milliseconds since 1970)",
                     e);
         }
+    }
+
+    /** Whether a text is a date in one of the supported forms. */
+    static boolean resemblesDate(String text) {
+        try {
+            parse(text, ZoneOffset.UTC);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return LOCAL.matcher(text).matches();
+        }
+    }
+
+    /** Whether the month, the day and the hour have two digits each. */
+    private static boolean isIso(String text) {
+        return text.length() >= DAY_CHARS
+                && text.charAt(4) == '-'
+                && text.charAt(7) == '-'
+                && (text.length() == DAY_CHARS || text.startsWith(":", 13));
+    }
+
+    private static LocalDateTime local(Matcher parts, Optional<Order> order) {
+        int first = Integer.parseInt(parts.group(1));
+        int second = Integer.parseInt(parts.group(2));
+        int third = Integer.parseInt(parts.group(3));
+        LocalDate day;
+        if (parts.group(1).length() > 2) {
+            day = LocalDate.of(first, second, third);
+        } else {
+            Order given = order.orElseThrow(() -> new Rejection(
+                    "date: " + Suspicion.shown(parts.group())
+                            + " does not say whether the day or the month comes first",
+                    "add --date-order dmy if the day comes first, or --date-order mdy if the month does"));
+            int year = parts.group(3).length() > 2 ? third : CENTURY + third;
+            day = given == Order.DMY ? LocalDate.of(year, second, first) : LocalDate.of(year, first, second);
+        }
+        int hour = numberOrZero(parts.group(4));
+        if (parts.group(7) != null) {
+            require(hour >= 1 && hour <= NOON);
+            hour = hour % NOON + (parts.group(7).equalsIgnoreCase("p") ? NOON : 0);
+        }
+        return day.atTime(hour, numberOrZero(parts.group(5)), numberOrZero(parts.group(6)));
+    }
+
+    private static int numberOrZero(String digits) {
+        return digits == null ? 0 : Integer.parseInt(digits);
     }
 
     /** RFC 3339 in UTC, always with six digits of the second, so that the texts sort by time. */
@@ -74,9 +164,8 @@ public final class Dates {
         int second = 0;
         long micros = 0;
         int at = DAY_CHARS;
-        require(text.charAt(7) == '-');
         if (text.length() > DAY_CHARS) {
-            require((text.charAt(at) == 'T' || text.charAt(at) == ' ') && text.charAt(13) == ':');
+            require(text.charAt(at) == 'T' || text.charAt(at) == ' ');
             hour = digits(text, 11, 2);
             minute = digits(text, 14, 2);
             at = MINUTE_CHARS;

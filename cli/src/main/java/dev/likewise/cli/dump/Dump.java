@@ -1,64 +1,99 @@
 package dev.likewise.cli.dump;
 
-import dev.likewise.cli.dump.Columns.Role;
-import dev.likewise.cli.dump.Rows.Row;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
-import dev.likewise.crdt.Register;
 import dev.likewise.node.http.admin.DumpLine;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /**
- * A file of likes from another system. It is read once when it is opened, so a damaged file fails before an import
- * writes. After that it can be read again and again. Only totals stay in memory. For one thread.
+ * A file of likes from another system. It is validated completely when it is opened, so that an import can refuse it
+ * before writing anything. After that it can be read any number of times. Only totals stay in memory. For one thread.
  */
-public final class Dump {
+public final class Dump implements AutoCloseable {
     /** The most posts with a total. With ids of 128 ASCII characters they take half of the command's memory. */
     static final int TOTALS_MAX = 1_000_000;
+
+    private static final int SAMPLES_MAX = 5;
+    private static final int SAMPLE_TOTALS_MAX = 2;
 
     /**
      * How to read a file.
      *
+     * @param columns must not have been used for another dump
      * @param header the names of the columns; empty if the file has them
      * @param post if present, each line is one user who likes this post
-     * @param prefixes the first one that fits is removed from a post
+     * @param delimiter if present, the file is CSV with this delimiter
+     * @param encoding applies unless the file has a byte order mark
+     * @param prefixes the first one that matches is removed from a post
      * @param zone for dates without an offset
-     * @param dumpedMicros the date of lines that have none
+     * @param dateOrder for dates like 01/02/2024, which are rejected without it
+     * @param dumpedMicros the date of lines that have none, in microseconds since 1970
      * @param latestMicros a later date is in the future
      */
     public record Options(
             Columns columns,
             List<String> header,
             Optional<String> post,
+            Optional<Character> delimiter,
+            Charset encoding,
+            Set<Suspicion> allowed,
             List<String> prefixes,
             ZoneId zone,
+            Optional<Dates.Order> dateOrder,
             long dumpedMicros,
             long latestMicros) {}
 
     /**
+     * A line to import.
+     *
+     * @param number the line of the file, from 1
+     * @param commentInFile whether the line has a {@link DumpLine#requiredComment} that an earlier entry provides
+     */
+    public record Entry(long number, DumpLine line, boolean commentInFile) {
+        Entry(long number, DumpLine line) {
+            this(number, line, false);
+        }
+    }
+
+    /**
      * What a file holds.
      *
-     * @param lines likes, base counts and settings; a total is a base count
-     * @param undated those of them that get the time of the dump
-     * @param rejected bad lines
-     * @param lowTotals totals below the number of the post's likers in the file; their base count is 0
+     * @param lines the entries to import; a total is a base count
+     * @param undated rows and totals that get the time of the dump
+     * @param filtered rows that {@code --where} has left out
+     * @param superseded actions that a later action of the same user on the same post has replaced
+     * @param unresolved entries that require a comment that is not in the file
+     * @param samples the first few valid rows and totals
      */
-    public record Contents(String format, long lines, long undated, long rejected, long lowTotals) {}
+    public record Contents(
+            String format,
+            long lines,
+            long undated,
+            long filtered,
+            long superseded,
+            long unresolved,
+            List<Entry> samples) {}
 
     /** A post's count in the source. The base count is what the likers in the file do not explain. */
     private static final class Total {
         final long line;
-        final int count;
+        final long count;
         int likers;
 
-        Total(long line, int count) {
+        Total(long line, long count) {
             this.line = line;
             this.count = count;
         }
@@ -66,175 +101,259 @@ public final class Dump {
 
     private final Path file;
     private final Options options;
+    private final RowIndex index;
+    private final Findings findings;
     private final Map<String, Total> totals = new LinkedHashMap<>();
-    private final Contents contents;
+    private final List<Entry> samples = new ArrayList<>();
+    private String format;
+    private long direct;
+    private long indexed;
+    private long undated;
+    private long filtered;
+    private long superseded;
+    private long unresolved;
+    private long firstLikeWithoutAction;
 
-    /**
-     * @param rejected is told the reason and the number of each bad line
-     * @throws Failure if the file cannot be read, or is no set of likes
-     */
-    public Dump(Path file, Options options, ObjLongConsumer<String> rejected) {
+    private Dump(Path file, Options options, Supplier<Path> scratch, ObjLongConsumer<String> rejected) {
         this.file = file;
         this.options = options;
-        Pass first = new Pass((line, number) -> {}, rejected);
-        String format = first.run();
-        if (!totals.isEmpty()) {
-            new Pass((line, number) -> countLiker(line), (why, number) -> {}).run();
-        }
-        long low = totals.values().stream()
-                .filter(total -> total.count < total.likers)
-                .count();
-        contents =
-                new Contents(format, first.lines + totals.size(), first.undated + totals.size(), first.rejected, low);
+        index = new RowIndex(scratch);
+        findings = new Findings(rejected);
     }
 
-    private void countLiker(DumpLine line) {
-        Total total = line.isLike() ? totals.get(line.post()) : null;
-        if (total != null) {
-            total.likers++;
+    /**
+     * Reads and validates a file.
+     *
+     * @param scratch names a directory that does not exist yet; called only if the rows depend on each other. The caller
+     *     removes the directory after {@link #close}.
+     * @param rejected receives the reason and the line number of each rejected row
+     * @throws ColumnAdvice.Needed if the columns are not understood
+     * @throws Failure if the file cannot be read, or something is wrong with it as a whole
+     */
+    public static Dump open(Path file, Options options, Supplier<Path> scratch, ObjLongConsumer<String> rejected) {
+        Dump dump = new Dump(file, options, scratch, rejected);
+        try {
+            dump.validate();
+            return dump;
+        } catch (RuntimeException e) {
+            dump.close();
+            throw e;
         }
+    }
+
+    private void validate() {
+        Columns columns = options.columns();
+        Pass pass = new Pass(findings, this::add);
+        format = pass.run(row -> {
+            for (int i = 0; i < row.fields().size(); i++) {
+                row.columns().get(i).observe(row.fields().get(i));
+            }
+        });
+        filtered = pass.filtered;
+        if (!columns.names().isEmpty()) {
+            columns.requireNamedColumns();
+            ColumnAdvice.requireUnderstood(columns);
+        }
+        if (firstLikeWithoutAction > 0 && columns.with(Role.ACTION).isPresent()) {
+            throw Failure.usage(
+                    "line " + firstLikeWithoutAction + " has no action, although other lines have one: add it");
+        }
+        index.orderDependents(findings, entry -> {
+            indexed++;
+            unresolved += entry.commentInFile() ? 0 : 1;
+        });
+        subtractLikers();
+        // An empty cluster exports only the header.
+        if (contents().lines() == 0
+                && findings.rejected() == 0
+                && (filtered > 0 || !CsvExport.isHeader(columns.names()))) {
+            throw filtered > 0
+                    ? new ColumnAdvice.Needed("no row matches --where: compare it with the values above", List.of())
+                    : Failure.usage("the input has no likes: check whether the dump has failed");
+        }
+    }
+
+    /** Takes note of a valid row during the first reading. */
+    private void add(Row row, Entry entry) {
+        DumpLine line = entry.line();
+        if (isAction(row, line)) {
+            Optional<DumpLine> previous = index.addAction(entry);
+            indexed += previous.isEmpty() ? 1 : 0;
+            superseded += previous.isEmpty() ? 0 : 1;
+            if (previous.filter(other -> other.dateMicros() == line.dateMicros() && other.isLike() != line.isLike())
+                    .isPresent()) {
+                findings.warn(row.line(), "no date orders this user's like and unlike, so the later line wins");
+            }
+        } else if (line.requiredComment().isPresent()) {
+            index.addDependent(entry);
+        } else {
+            direct++;
+            if (line.isLike() && firstLikeWithoutAction == 0) {
+                firstLikeWithoutAction = row.line();
+            }
+        }
+        undated += LineParser.isDated(row) ? 0 : 1;
+        if (samples.size() < SAMPLES_MAX) {
+            samples.add(entry);
+        }
+    }
+
+    private static boolean isAction(Row row, DumpLine line) {
+        return row.has(Role.ACTION) && (line.isLike() || line.isUnlike());
+    }
+
+    private void subtractLikers() {
+        if (totals.isEmpty()) {
+            return;
+        }
+        forEachRow(entry -> {
+            Total total = entry.line().isLike() ? totals.get(entry.line().post()) : null;
+            if (total != null && index.addLiker(entry.line())) {
+                total.likers++;
+            }
+        });
+        totals.values().stream()
+                .filter(total -> total.count < total.likers)
+                .forEach(total -> findings.warn(
+                        total.line,
+                        "the post has more likers in the file than its total, so the likers are its count"));
+        totals.keySet().stream().limit(SAMPLE_TOTALS_MAX).forEach(post -> samples.add(baseCount(post)));
     }
 
     public Contents contents() {
-        return contents;
+        return new Contents(
+                format,
+                direct + indexed + totals.size(),
+                undated + totals.size(),
+                filtered,
+                superseded,
+                unresolved,
+                List.copyOf(samples));
     }
 
-    /** Gives each good line with its number. The base counts of totals come last. */
-    public void forEach(ObjLongConsumer<DumpLine> action) {
-        Pass pass = new Pass(action, (why, number) -> {});
-        pass.run();
-        if (pass.lines + totals.size() != contents.lines()) {
+    public Columns columns() {
+        return options.columns();
+    }
+
+    public Findings findings() {
+        return findings;
+    }
+
+    /**
+     * Gives each entry, in an order in which a node accepts them. The base counts of totals come last.
+     *
+     * @throws Failure if the file has changed since it was opened
+     */
+    public void forEach(Consumer<Entry> action) {
+        forEachRow(action);
+        totals.keySet().forEach(post -> action.accept(baseCount(post)));
+    }
+
+    /** Gives the entries that {@link Contents#unresolved} counts. */
+    public void forEachUnresolved(Consumer<Entry> action) {
+        index.forEachDependent(entry -> {
+            if (!entry.commentInFile()) {
+                action.accept(entry);
+            }
+        });
+    }
+
+    private void forEachRow(Consumer<Entry> action) {
+        long[] given = {0};
+        if (direct > 0) {
+            new Pass(new Findings((reason, line) -> {}), (row, entry) -> {
+                        if (!isAction(row, entry.line())
+                                && entry.line().requiredComment().isEmpty()) {
+                            given[0]++;
+                            action.accept(entry);
+                        }
+                    })
+                    .run(row -> {});
+        }
+        if (given[0] != direct) {
             throw Failure.usage(file + " has changed during the import: let the dump finish, and import it again");
         }
-        totals.forEach((post, total) -> action.accept(base(post, Math.max(0, total.count - total.likers)), total.line));
+        index.forEachLastAction(action);
+        index.forEachDependent(action);
     }
 
-    private DumpLine base(String post, int count) {
-        return new DumpLine(post, "", options.dumpedMicros(), count, "");
+    private Entry baseCount(String post) {
+        Total total = totals.get(post);
+        long count = Math.max(0, total.count - total.likers);
+        return new Entry(total.line, new DumpLine(post, "", options.dumpedMicros(), count, ""));
     }
 
-    /** One reading of the file. It makes lines of rows, and notes the totals. */
-    private final class Pass implements Rows.Sink {
-        private final ObjLongConsumer<DumpLine> good;
-        private final ObjLongConsumer<String> bad;
-        private long lines;
-        private long undated;
-        private long rejected;
+    @Override
+    public void close() {
+        index.close();
+    }
 
-        Pass(ObjLongConsumer<DumpLine> good, ObjLongConsumer<String> bad) {
-            this.good = good;
-            this.bad = bad;
+    /** One reading of the file. Each reading accepts the same rows, because the first of conflicting rows always wins. */
+    private final class Pass {
+        private final Findings found;
+        private final BiConsumer<Row, Entry> valid;
+        private final LineParser parser;
+        private long filtered;
+
+        Pass(Findings found, BiConsumer<Row, Entry> valid) {
+            this.found = found;
+            this.valid = valid;
+            parser = new LineParser(options, found);
         }
 
-        /** Returns the name of the format. */
-        String run() {
-            try (Chars start = Chars.open(file);
-                    Chars in = Chars.open(file)) {
-                Rows rows = new Rows(in, options.columns(), this);
-                if (options.post().isPresent()) {
-                    rows.users(options.post().get());
-                    return "a list of users";
-                }
-                return rows.read(new Rows(start, options.columns(), this).nextFilledLine(), options.header());
+        /**
+         * @param observer receives all rows, valid or not
+         * @return the name of the format
+         */
+        String run(Consumer<Row> observer) {
+            try {
+                String name = Formats.read(file, options, found, observer.andThen(this::take));
+                parser.finish();
+                return name;
             } catch (IOException e) {
                 throw Failure.usage("cannot read " + file + " (" + Failure.fileReason(e) + ")", e);
             }
         }
 
-        @Override
-        public void row(long number, Row row) {
-            DumpLine line;
-            try {
-                line = line(number, row);
-            } catch (IllegalArgumentException e) {
-                bad(number, e.getMessage());
+        private void take(Row row) {
+            // Rejections would distract from the columns, and may vanish once those are understood.
+            if (options.columns().anyUndecided()) {
                 return;
             }
-            if (line != null) {
-                lines++;
-                good.accept(line, number);
+            Optional<Entry> entry;
+            try {
+                entry = entry(row);
+            } catch (IllegalArgumentException e) {
+                found.reject(row.line(), e);
+                return;
+            }
+            entry.ifPresent(one -> valid.accept(row, one));
+        }
+
+        private Optional<Entry> entry(Row row) {
+            parser.requireData(row);
+            if (!options.columns().accepts(row)) {
+                filtered++;
+                return Optional.empty();
+            }
+            parser.total(row).ifPresent(total -> addTotal(row.line(), total));
+            Optional<Entry> entry = parser.line(row).map(line -> new Entry(row.line(), line));
+            entry.filter(one -> one.line().isBase()).ifPresent(index::addBaseCount);
+            entry.map(Entry::line).filter(DumpLine::isComment).ifPresent(index::addComment);
+            return entry;
+        }
+
+        /** A join repeats the total on each row of a post. */
+        private void addTotal(long number, DumpLine total) {
+            Total known = totals.computeIfAbsent(total.post(), post -> new Total(number, total.baseCount()));
+            if (known.count != total.baseCount()) {
+                throw new IllegalArgumentException(
+                        "total: " + total.baseCount() + ", but line " + known.line + " says " + known.count);
+            }
+            if (totals.size() > TOTALS_MAX) {
+                throw Failure.usage("more than " + Text.grouped(TOTALS_MAX) + " posts have a total: split the file by"
+                        + " post, or subtract the known likers in the source and call the column base_count");
             }
         }
-
-        @Override
-        public void bad(long number, String why) {
-            rejected++;
-            bad.accept(why, number);
-        }
-
-        /** Null if the row has only a total. */
-        private DumpLine line(long number, Row row) {
-            String post = withoutPrefix(row.get(Role.POST));
-            String user = row.get(Role.USER);
-            String base = row.get(Role.BASE_COUNT);
-            String setting = row.get(Role.SETTING);
-            if (!row.get(Role.TOTAL).isEmpty()) {
-                noteTotal(number, base(post, count("total", row.get(Role.TOTAL))));
-                if (user.isEmpty() && base.isEmpty() && setting.isEmpty()) {
-                    return null;
-                }
-            }
-            String date = row.get(Role.DATE);
-            boolean dated = !date.isEmpty() && !date.equals("NULL") && !date.equals("\\N");
-            long micros = dated ? Dates.parse(date, options.zone()) : options.dumpedMicros();
-            if (micros > options.latestMicros()) {
-                throw new IllegalArgumentException("date: " + date + " is in the future (is --zone right?)");
-            }
-            String kind = row.get(Role.REACTION_KIND);
-            DumpLine line = new DumpLine(
-                    post,
-                    user,
-                    micros,
-                    base.isEmpty() ? DumpLine.NO_BASE : count("base_count", base),
-                    setting,
-                    kind.isEmpty() ? 0 : reactionKind(kind),
-                    row.get(Role.SETTING_KEY),
-                    row.get(Role.SETTING_VALUE));
-            undated += dated ? 0 : 1;
-            return line;
-        }
-    }
-
-    private static int reactionKind(String text) {
-        if (!text.matches("[0-9]{1,2}")) {
-            throw new IllegalArgumentException(
-                    "reaction_kind: not a small number (expected: the place of the reaction in the setting reactions, from 0)");
-        }
-        return Integer.parseInt(text);
-    }
-
-    /** A join repeats the total on each row of a post. */
-    private void noteTotal(long number, DumpLine total) {
-        Total known = totals.computeIfAbsent(total.post(), post -> new Total(number, (int) total.baseCount()));
-        if (known.count != total.baseCount()) {
-            throw new IllegalArgumentException(
-                    "total: " + total.baseCount() + ", but line " + known.line + " says " + known.count);
-        }
-        if (totals.size() > TOTALS_MAX) {
-            throw Failure.usage("more than " + Text.grouped(TOTALS_MAX) + " posts have a total: split the file by post,"
-                    + " or subtract the known likers in the source and call the column base_count");
-        }
-    }
-
-    private String withoutPrefix(String post) {
-        for (String prefix : options.prefixes()) {
-            if (post.startsWith(prefix)) {
-                return post.substring(prefix.length());
-            }
-        }
-        return post;
-    }
-
-    private static int count(String name, String text) {
-        try {
-            int count = Integer.parseInt(text);
-            if (count >= 0 && count <= Register.WEIGHT_MAX) {
-                return count;
-            }
-        } catch (NumberFormatException e) {
-            // The message below says what is expected.
-        }
-        throw new IllegalArgumentException(
-                name + ": '" + Text.cut(Text.printable(text), 40) + "' (expected: 0 to " + Register.WEIGHT_MAX + ")");
     }
 }

@@ -92,7 +92,7 @@ class MovingCommentsTest {
         start(same -> same);
         List<String> lines = Files.readAllLines(Path.of(exported));
         assertThat(lines.removeIf(line -> line.contains(",wrote,"))).isTrue();
-        target.ok("import", file(String.join("\n", lines)), "--strict");
+        target.ok("import", file(String.join("\n", lines) + "\n"), "--strict");
 
         forget("--user", "bob");
         assertThat(target.ok("export").out()).contains("Cy answers the answer").doesNotContain("bob", "Bob");
@@ -170,7 +170,10 @@ class MovingCommentsTest {
     }
 
     private String afterImportOf(String userAndDate, String members) throws IOException {
-        target.ok("import", "--force", file(HEADER + "p," + userAndDate + ",comment," + ID + "," + value(members)));
+        target.ok(
+                "import",
+                "--force",
+                file(HEADER + "p," + userAndDate + ",comment," + ID + "," + value(members) + "\n"));
         return target.call("ann", "GET /v1/posts/p/comments?sort=old");
     }
 
@@ -184,7 +187,7 @@ class MovingCommentsTest {
         String text = String.join("\n", lines).replace("DATE", "2020-01-01T00:00:00.000000Z");
         String header = target.ok("export").out();
 
-        target.ok("import", file(header + text), "--strict");
+        target.ok("import", file(header + text + "\n"), "--strict");
 
         assertThat(target.ok("export").lines())
                 .containsExactlyInAnyOrderElementsOf((header + text).lines().toList());
@@ -240,9 +243,10 @@ class MovingCommentsTest {
         CommandRun run = target.run(
                 "import",
                 "-v",
+                "--skip-rejected",
                 file(HEADER
                         + cases.stream().map(one -> one.get(0) + "\n").collect(Collectors.joining())
-                        + ofTheYear2100));
+                        + ofTheYear2100 + "\n"));
 
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
         for (int i = 0; i < cases.size(); i++) {

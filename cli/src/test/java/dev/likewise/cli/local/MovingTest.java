@@ -90,7 +90,7 @@ class MovingTest {
         Node from = start(config("us"));
         Node to = start(config("eu"));
         String text = EXPORT_HEADER + """
-                "a,""b\"\"", zoë ,DATE,,,
+                "a,""b\"\""," zoë ",DATE,,,
                 p,ann,DATE,,,
                 p,dan,DATE,,,31
                 p,,DATE,500000000,,
@@ -175,7 +175,7 @@ class MovingTest {
         CommandRun dry = ok(run(us, "import", file, "--dry-run"));
         assertThat(dry.lines())
                 .map(line -> line.replaceAll(" +", " "))
-                .containsExactly(
+                .endsWith(
                         "LINES us",
                         "would be added 1 see line 5",
                         "there, as in the file 0",
@@ -193,19 +193,17 @@ class MovingTest {
     }
 
     @Test
-    void badLinesOfAPipeGiveExitCodeOneButTheRestIsImported() {
+    void skippingTheRejectedLinesOfAPipeImportsTheRestWithExitStatusOne() {
         Node us = start(config("us"));
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(
                 "post,user,date\np,,\np,later,2100-01-01\np,ann,\n".getBytes(StandardCharsets.UTF_8)));
         try {
-            CommandRun run = run(us, "import", "-");
+            CommandRun run = run(us, "import", "-", "--skip-rejected");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-            assertThat(run.err()).contains("line 2: user: missing");
-            assertThat(run.out())
-                    .containsPattern("in the future +1 +see line 3")
-                    .endsWith("2 lines rejected\n");
+            assertThat(run.err()).contains("line 2: user: missing", "line 3: date: '2100-01-01' is in the future");
+            assertThat(run.out()).endsWith("2 lines rejected\n");
             assertThat(count(us, "p")).isEqualTo(1);
         } finally {
             System.setIn(before);
@@ -294,6 +292,7 @@ class MovingTest {
         CommandRun run = run(
                 us,
                 "import",
+                "--skip-rejected",
                 file(HEADER + "p,old,2020-01-01,,author\nq,old,2020-01-01,,author\nr,~visitor:x,2020-01-01,,author\n"));
 
         assertThat(run.out()).containsPattern("overruled by a newer tap +2");

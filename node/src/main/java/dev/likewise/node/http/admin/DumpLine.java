@@ -13,6 +13,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
+import dev.likewise.node.http.admin.DumpValues.Written;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.json.JsonException;
 import dev.likewise.replication.replica.Input.Dated;
@@ -75,7 +76,9 @@ public record DumpLine(
         /** Not written: the node has purged unlikes that are newer than the dump. */
         TOO_OLD,
         /** Not written: the date is ahead of the node's clock. */
-        FUTURE;
+        FUTURE,
+        /** Not written: the line refers to a comment that neither its post nor an earlier line of the request has. */
+        ORPHAN;
 
         private final String label = name().toLowerCase(Locale.ROOT);
 
@@ -83,6 +86,11 @@ public record DumpLine(
         public String label() {
             return label;
         }
+    }
+
+    /** A line that removes a like unless the like is newer. */
+    public static DumpLine unlike(String post, String user, long dateMicros) {
+        return new DumpLine(post, user, dateMicros, NO_BASE, DumpSetting.UNLIKE.label());
     }
 
     /** A line without a reaction, a key or a value. */
@@ -183,6 +191,15 @@ public record DumpLine(
         return !setting.isEmpty() && DumpSetting.named(setting).isAboutComment();
     }
 
+    /**
+     * The id of the comment that must exist before this line is imported: the parent of a reply, or the comment that is
+     * liked, pinned or reported. It is empty for all other lines.
+     */
+    public Optional<String> requiredComment() {
+        String id = isComment() ? Written.read(user, settingValue).parent() : isAboutComment() ? settingKey : "";
+        return id.isEmpty() ? Optional.empty() : Optional.of(id);
+    }
+
     /** {@link #encode} needs at most this many bytes for this line. */
     public int bytesMax() {
         return 1_000 + 6 * (settingKey.length() + settingValue.length());
@@ -194,6 +211,15 @@ public record DumpLine(
 
     public boolean isLike() {
         return !isBase() && setting.isEmpty();
+    }
+
+    public boolean isUnlike() {
+        return setting.equals(DumpSetting.UNLIKE.label());
+    }
+
+    /** Whether importing this line starts the erasure of a user or a post. */
+    public boolean startsErasure() {
+        return setting.equals(DumpSetting.FORGET_USER.label()) || setting.equals(DumpSetting.FORGET_POST.label());
     }
 
     /** The tap that imports this line. */

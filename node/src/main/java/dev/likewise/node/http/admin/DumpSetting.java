@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
  * import could not tell that the line belongs to a forgotten post.
  */
 enum DumpSetting {
+    /** Removes a like. Only imports have this line. */
+    UNLIKE(Relation.LIKE, Part.POST, Part.USER),
     AUTHOR(Relation.AUTHOR, Part.POST, Part.USER),
     HIDE_COUNT(Relation.HIDES_COUNT, Part.POST, Part.FLAG),
     HIDE_COUNTS(Relation.HIDES_COUNTS, Part.USER, Part.FLAG),
@@ -154,7 +156,7 @@ enum DumpSetting {
         if (this != COMMENT) {
             DumpValues.body(relation, value);
         } else if (Written.read(user, value).parent().equals(key)) {
-            throw new IllegalArgumentException("parent: the comment itself (expected: a top comment)");
+            throw new IllegalArgumentException("parent: the comment itself (expected: another comment)");
         }
     }
 
@@ -183,7 +185,7 @@ enum DumpSetting {
                 : new Subject(relation + (this == REACTION ? line.reactionKind() : 0), id);
         return new Dated(
                 new RegisterKey(set, text(member, line, Relation.FLAG)),
-                1,
+                this == UNLIKE ? 0 : 1,
                 date,
                 this == COMMENT_LIKE ? line.reactionKind() : 0,
                 body);
@@ -214,6 +216,8 @@ enum DumpSetting {
             post = postOf(Optional.of(set), places);
         } else if (isAboutComment() && !has(Part.POST)) {
             post = postOf(places.apply(key), places);
+        } else if (this == PIN) {
+            post = post.filter(own -> postOf(places.apply(key), places).equals(Optional.of(own)));
         }
         String user = texts.apply(Part.USER);
         String value = DumpValues.value(relation, change.body());

@@ -44,7 +44,7 @@ final class DumpValues {
     /**
      * The value of a comment's line.
      *
-     * @param parent the top comment of a reply; empty for a top comment
+     * @param parent the comment that this one replies to; empty for a top-level comment
      * @param rank see {@link Body#rank}
      */
     record Written(Comment comment, String parent, long rank) {

@@ -13,6 +13,7 @@ import dev.likewise.node.api.Erasure;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.http.admin.CommentPlaces.Place;
 import dev.likewise.node.http.admin.DumpLine.Outcome;
 import dev.likewise.node.http.comments.CommentIds;
 import dev.likewise.replication.replica.Input.Dated;
@@ -20,6 +21,7 @@ import dev.likewise.replication.replica.Outcome.TapResult;
 import dev.likewise.replication.store.StoredRegister;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +48,7 @@ final class Importer {
     }
 
     private final Reads reads;
+    private final CommentPlaces comments;
     private final List<Plan> plans;
     private final long nowMillis;
     private final HybridTimestamp horizon;
@@ -56,6 +59,7 @@ final class Importer {
     Importer(List<DumpLine> lines, long dumpedMicros, Reads reads, NodeView view, long nowMillis) {
         this.reads = reads;
         this.nowMillis = nowMillis;
+        comments = new CommentPlaces(reads);
         plans = lines.stream().map(line -> new Plan(line.tap())).toList();
         List<StoredRegister> held =
                 reads.registers(plans.stream().map(plan -> plan.tap.key()).toList());
@@ -65,13 +69,43 @@ final class Importer {
         tooOld = horizon.micros() > dumpedMicros;
         anyForgotten = Erasure.isAnyIn(reads);
         for (int i = 0; i < lines.size(); i++) {
-            judge(lines.get(i), plans.get(i), held.get(i).register());
+            plan(lines.get(i), plans.get(i), held.get(i).register());
         }
     }
 
     /** One for each line. Before {@link #write}, they are those of a dry run. */
     List<Outcome> outcomes() {
         return plans.stream().map(plan -> plan.outcome).toList();
+    }
+
+    private void plan(DumpLine line, Plan plan, Register stored) {
+        Optional<String> required = line.requiredComment();
+        Optional<Place> place = required.flatMap(id -> comments.find(line.post(), id));
+        Register held = stored;
+        if (line.isComment() && place.isPresent() && !place.get().top().equals(required.get())) {
+            plan.tap = attached(plan.tap, place.get());
+            held = reads.registers(List.of(plan.tap.key())).get(0).register();
+        }
+        judge(line, plan, held);
+        if (plan.writes && required.isPresent() && place.isEmpty()) {
+            plan.writes = false;
+            plan.outcome = Outcome.ORPHAN;
+        } else if (plan.writes && line.isComment()) {
+            comments.add(line.post(), plan.tap.key(), Comment.of(plan.tap.kind(), plan.tap.body()));
+        }
+    }
+
+    /** As in the API, a reply to a reply is stored under the top-level comment and mentions the parent's author. */
+    private static Dated attached(Dated reply, Place parent) {
+        Comment comment = Comment.of(reply.kind(), reply.body());
+        if (comment.status() != Comment.Status.DELETED && comment.mention().isEmpty()) {
+            comment = new Comment(
+                    comment.status(), comment.author(), comment.text(), parent.author(), comment.editedMillis());
+        }
+        RegisterKey key =
+                new RegisterKey(Subject.replies(parent.top()), reply.key().member());
+        return new Dated(
+                key, 1, reply.date(), reply.kind(), comment.body(reply.body().rank()));
     }
 
     private void judge(DumpLine line, Plan plan, Register held) {
@@ -181,7 +215,7 @@ final class Importer {
             return Outcome.MISSING;
         }
         boolean isLike =
-                line.key().subject().relation() == Relation.LIKE && !line.key().isBase();
+                line.key().subject().relation() == Relation.LIKE && !line.key().isBase() && line.weight() > 0;
         return isLike && held.since().micros() != line.date().micros() ? Outcome.OTHER_DATE : Outcome.THERE;
     }
 

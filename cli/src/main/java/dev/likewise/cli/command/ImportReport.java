@@ -1,0 +1,117 @@
+package dev.likewise.cli.command;
+
+import dev.likewise.cli.command.Transfer.Comparison;
+import dev.likewise.cli.dump.Dates;
+import dev.likewise.cli.dump.Dump;
+import dev.likewise.cli.shell.Table;
+import dev.likewise.cli.shell.Text;
+import dev.likewise.node.http.admin.DumpLine;
+import dev.likewise.node.http.admin.DumpLine.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The result of an import, as tables and as JSON.
+ *
+ * @param names of the nodes, in the order of the tallies
+ */
+record ImportReport(Dump dump, long added, List<String> names, Comparison found, Duration writing, Duration comparing) {
+    /** The largest count of an outcome at one node. */
+    long most(Outcome outcome) {
+        return found.tallies().stream()
+                .mapToLong(tally -> tally.count(outcome))
+                .max()
+                .orElse(0);
+    }
+
+    /** The first rows as they would be imported. */
+    Table samples() {
+        Table table = new Table("LINE", "POST", "USER", "DATE", "READ AS");
+        for (Dump.Entry entry : dump.contents().samples()) {
+            DumpLine line = entry.line();
+            table.row(entry.number(), line.post(), line.user(), Dates.text(line.dateMicros()), meaning(line));
+        }
+        return table;
+    }
+
+    private static String meaning(DumpLine line) {
+        if (line.isBase()) {
+            return "base count of " + Text.grouped(line.baseCount());
+        }
+        return (line.isLike() ? "like" : line.setting())
+                + (line.reactionKind() == 0 ? "" : " with reaction " + line.reactionKind());
+    }
+
+    /** @param hasLines whether the user has a file in which to look lines up */
+    Table table(boolean dryRun, boolean hasLines) {
+        List<String> headings = new ArrayList<>(List.of("LINES"));
+        headings.addAll(names);
+        headings.add("");
+        Table table = new Table(headings);
+        for (Outcome outcome : Outcome.values()) {
+            if (most(outcome) > 0 || outcome == Outcome.THERE) {
+                List<Object> cells = new ArrayList<>(List.of(words(outcome, dryRun)));
+                found.tallies().forEach(tally -> cells.add(tally.count(outcome)));
+                boolean usual = outcome == Outcome.ADDED || outcome == Outcome.THERE;
+                cells.add(usual || !hasLines ? "" : examples(outcome));
+                table.row(cells);
+            }
+        }
+        return table;
+    }
+
+    private static String words(Outcome outcome, boolean dryRun) {
+        return switch (outcome) {
+            case ADDED -> "added";
+            case MISSING -> dryRun ? "would be added" : "missing";
+            case THERE -> "there, as in the file";
+            case OTHER_DATE -> "there, with another date";
+            case OVERRULED -> "overruled by a newer tap";
+            case FORGOTTEN -> "forgotten user or post";
+            case TOO_OLD -> "too old to add";
+            case FUTURE -> "rejected: in the future";
+            case ORPHAN -> "rejected: no such comment";
+        };
+    }
+
+    private String examples(Outcome outcome) {
+        return found.tallies().stream()
+                .flatMap(tally -> tally.firstLines(outcome).stream())
+                .distinct()
+                .sorted()
+                .limit(5)
+                .map(String::valueOf)
+                .collect(Collectors.joining(", ", "see line ", ""));
+    }
+
+    Map<String, Object> json(boolean right) {
+        Map<String, Object> nodes = new LinkedHashMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            Map<String, Long> counts = new LinkedHashMap<>();
+            for (Outcome outcome : Outcome.values()) {
+                counts.put(outcome.label(), found.tallies().get(i).count(outcome));
+            }
+            nodes.put(names.get(i), counts);
+        }
+        Dump.Contents contents = dump.contents();
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("right", right);
+        json.put("lines", contents.lines());
+        json.put("rejected", dump.findings().rejected());
+        json.put("filtered", contents.filtered());
+        json.put("superseded", contents.superseded());
+        json.put("undated", contents.undated());
+        json.put("columns", dump.columns().uses());
+        json.put("warnings", dump.findings().warnings());
+        json.put("added", added);
+        json.put("differing", found.differing());
+        json.put("nodes", nodes);
+        json.put("write_ms", writing.toMillis());
+        json.put("compare_ms", comparing.toMillis());
+        return json;
+    }
+}

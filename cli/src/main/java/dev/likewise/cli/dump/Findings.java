@@ -1,0 +1,79 @@
+package dev.likewise.cli.dump;
+
+import dev.likewise.cli.shell.Text;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+
+/** The rejected rows and the warnings of one reading of a dump, in bounded memory. For one thread. */
+public final class Findings {
+    private static final int LINES_MAX = 5;
+    private static final int REMEDIES_MAX = 10;
+
+    /** The rows that have the same warning. */
+    private static final class Lines {
+        final List<Long> first = new ArrayList<>();
+        long count;
+
+        String text() {
+            return first.stream()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(
+                            ", ",
+                            count == 1 ? "line " : "lines ",
+                            count > LINES_MAX ? " and " + Text.grouped(count - LINES_MAX) + " more" : ""));
+        }
+    }
+
+    private final ObjLongConsumer<String> listener;
+    private final Set<String> remedies = new LinkedHashSet<>();
+    private final Map<String, Lines> warnings = new LinkedHashMap<>();
+    private long rejected;
+
+    /** @param listener receives the reason and the line number of each rejected row */
+    Findings(ObjLongConsumer<String> listener) {
+        this.listener = listener;
+    }
+
+    void reject(long line, String reason) {
+        rejected++;
+        listener.accept(reason, line);
+    }
+
+    void reject(long line, IllegalArgumentException reason) {
+        reject(line, reason.getMessage());
+        if (reason instanceof Rejection rejection && remedies.size() < REMEDIES_MAX) {
+            remedies.add(rejection.remedy());
+        }
+    }
+
+    /** @param what a constant text, so that equal warnings are grouped */
+    void warn(long line, String what) {
+        Lines lines = warnings.computeIfAbsent(what, added -> new Lines());
+        if (lines.count++ < LINES_MAX) {
+            lines.first.add(line);
+        }
+    }
+
+    /** The number of rejected rows. */
+    public long rejected() {
+        return rejected;
+    }
+
+    /** What to do about the rejected rows, once for each kind. The texts may contain text from the file. */
+    public List<String> remedies() {
+        return List.copyOf(remedies);
+    }
+
+    /** One text for each kind of warning, beginning with the first line numbers. */
+    public List<String> warnings() {
+        return warnings.entrySet().stream()
+                .map(warning -> warning.getValue().text() + ": " + warning.getKey())
+                .toList();
+    }
+}

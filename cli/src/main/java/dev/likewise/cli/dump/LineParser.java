@@ -1,0 +1,224 @@
+package dev.likewise.cli.dump;
+
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.crdt.Register;
+import dev.likewise.node.http.admin.DumpLine;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Interprets the fields of rows, for one reading of a dump. Its methods throw {@link IllegalArgumentException} with a
+ * message for the user if a row must be rejected. For one thread.
+ */
+final class LineParser {
+    /** pandas writes an integer column as floats if it has missing values. */
+    private static final Pattern COUNT = Pattern.compile("([0-9]{1,9})(\\.0+)?");
+
+    private static final Pattern DELIMITERS = Pattern.compile("[,;|\\t]");
+
+    /** An earlier date is usually a number that was read in the wrong unit, or a default value. */
+    private static final long PLAUSIBLE_MICROS = Dates.micros(Instant.parse("1990-01-01T00:00:00Z"));
+
+    private final Dump.Options options;
+    private final Findings findings;
+    private final Map<Role, LongIds> longIds = new EnumMap<>(Role.class);
+
+    LineParser(Dump.Options options, Findings findings) {
+        this.options = options;
+        this.findings = findings;
+    }
+
+    static boolean isUnlikeWord(String value) {
+        return value.equalsIgnoreCase("unlike") || value.equalsIgnoreCase("unliked");
+    }
+
+    private static boolean isLikeWord(String value) {
+        return value.equalsIgnoreCase("like") || value.equalsIgnoreCase("liked");
+    }
+
+    static boolean isDated(Row row) {
+        return !Column.isMissing(row.get(Role.DATE));
+    }
+
+    /** Checks that the row is data, and that the fields in use were decoded. */
+    void requireData(Row row) {
+        for (int i = 0; i < row.fields().size(); i++) {
+            Column column = row.columns().get(i);
+            if (column.isUsed() && Chars.isUndecodable(row.fields().get(i))) {
+                throw new Rejection(
+                        column.name() + ": has bytes that are not valid in the file's encoding",
+                        "name the file's encoding with --encoding; Excel's CSV in Western Europe and the Americas"
+                                + " needs --encoding windows-1252");
+            }
+        }
+        if (!options.allowed().contains(Suspicion.HEADER) && looksLikeHeader(row)) {
+            throw Suspicion.HEADER.rejection("row", String.join(",", row.fields()));
+        }
+    }
+
+    private boolean looksLikeHeader(Row row) {
+        if (options.post().isPresent()) {
+            return row.line() == 1
+                    && DELIMITERS.splitAsStream(row.get(Role.USER)).anyMatch(LineParser::isColumnName);
+        }
+        String date = row.get(Role.DATE);
+        return (date.isEmpty() || !Character.isDigit(date.charAt(0)))
+                && isColumnName(row.get(Role.POST))
+                && isColumnName(row.get(Role.USER));
+    }
+
+    private static boolean isColumnName(String field) {
+        return Role.suggestedBy(field).isPresent();
+    }
+
+    /** The total of a row, in the form of a base count from which the likers have not been subtracted yet. */
+    Optional<DumpLine> total(Row row) {
+        return isGiven(row, Role.TOTAL)
+                ? Optional.of(new DumpLine(post(row), "", options.dumpedMicros(), count(row, Role.TOTAL), ""))
+                : Optional.empty();
+    }
+
+    /** The line of a row; empty if the row has only a total. */
+    Optional<DumpLine> line(Row row) {
+        boolean isBase = isGiven(row, Role.BASE_COUNT);
+        String setting = isGiven(row, Role.SETTING) ? row.get(Role.SETTING) : "";
+        boolean isLike = !isBase && setting.isEmpty();
+        String user = id(row, Role.USER);
+        if (isGiven(row, Role.TOTAL) && isBase) {
+            throw new IllegalArgumentException("a row has a total or a base count, not both");
+        }
+        if (isGiven(row, Role.TOTAL) && isLike && user.isEmpty()) {
+            return Optional.empty();
+        }
+        if (row.has(Role.ACTION) && (isLike || isGiven(row, Role.ACTION)) && isUnlike(row)) {
+            if (!isLike) {
+                throw new IllegalArgumentException("action: only a like can be removed, not a base count or a setting");
+            }
+            return Optional.of(DumpLine.unlike(post(row), user, date(row)));
+        }
+        DumpLine line = new DumpLine(
+                post(row),
+                user,
+                date(row),
+                isBase ? count(row, Role.BASE_COUNT) : DumpLine.NO_BASE,
+                setting,
+                isGiven(row, Role.REACTION_KIND) ? count(row, Role.REACTION_KIND) : 0,
+                id(row, Role.SETTING_KEY),
+                isGiven(row, Role.SETTING_VALUE) ? text(row, Role.SETTING_VALUE) : "");
+        warnAbout(row, line);
+        return Optional.of(line);
+    }
+
+    private void warnAbout(Row row, DumpLine line) {
+        if (row.has(Role.DATE) && !isDated(row)) {
+            findings.warn(row.line(), "the date is missing, so the time of the dump is used");
+        } else if (line.dateMicros() < PLAUSIBLE_MICROS) {
+            findings.warn(row.line(), "the date is before 1990, which suggests a wrong unit or a default value");
+        }
+        if (line.startsErasure()) {
+            findings.warn(row.line(), "importing this starts the permanent erasure of a user or a post");
+        }
+    }
+
+    private static boolean isGiven(Row row, Role role) {
+        return !Column.isMissing(row.get(role));
+    }
+
+    private boolean isUnlike(Row row) {
+        String action = row.get(Role.ACTION);
+        if (isLikeWord(action) || Column.isTrue(action)) {
+            return false;
+        }
+        if (isUnlikeWord(action) || Column.isFalse(action)) {
+            return true;
+        }
+        String column = options.columns().with(Role.ACTION).orElseThrow().name();
+        throw new Rejection(
+                "action: " + Suspicion.shown(action) + " (expected: like, unlike, true or false)",
+                "if " + Suspicion.shown(action) + " neither adds nor removes a like, add "
+                        + ColumnAdvice.option("--where", column + "!=" + action)
+                        + "; otherwise replace it with like or unlike in the file");
+    }
+
+    private static String text(Row row, Role role) {
+        return Column.isTrue(row.get(Role.FORMULAS_ESCAPED)) ? CsvExport.unescaped(row.get(role)) : row.get(role);
+    }
+
+    private String post(Row row) {
+        String post = text(row, Role.POST);
+        for (String prefix : options.prefixes()) {
+            if (post.startsWith(prefix)) {
+                return checked(row, Role.POST, post.substring(prefix.length()));
+            }
+        }
+        if (!post.isEmpty()
+                && !options.prefixes().isEmpty()
+                && !options.allowed().contains(Suspicion.PREFIX)) {
+            throw Suspicion.PREFIX.rejection(Role.POST.label(), post);
+        }
+        return checked(row, Role.POST, post);
+    }
+
+    private String id(Row row, Role role) {
+        return checked(row, role, text(row, role));
+    }
+
+    private String checked(Row row, Role role, String id) {
+        if (id.isEmpty() || row.isVerbatim(role)) {
+            return id;
+        }
+        Optional<Suspicion> suspicion = Suspicion.about(id, options.allowed());
+        if (suspicion.isEmpty()) {
+            longIds.computeIfAbsent(role, first -> new LongIds()).observe(row.line(), id);
+            return id;
+        }
+        // In a row that is not a like, MySQL writes NULL for the ids that do not apply.
+        boolean optional = isGiven(row, Role.TOTAL) || isGiven(row, Role.BASE_COUNT) || isGiven(row, Role.SETTING);
+        if (suspicion.get() == Suspicion.NULL && optional) {
+            return "";
+        }
+        throw suspicion.get().rejection(role.label(), id);
+    }
+
+    private long date(Row row) {
+        if (!isDated(row)) {
+            if (row.has(Role.DATE) && row.has(Role.ACTION)) {
+                throw new IllegalArgumentException("date: missing, so the order of this action is unknown");
+            }
+            return options.dumpedMicros();
+        }
+        String date = row.get(Role.DATE);
+        long micros = Dates.parse(date, options.zone(), options.dateOrder());
+        if (micros > options.latestMicros()) {
+            throw new Rejection(
+                    "date: " + Suspicion.shown(date) + " is in the future",
+                    "check the source's clock, and give --zone if its dates are in local time");
+        }
+        return micros;
+    }
+
+    private static int count(Row row, Role role) {
+        int max = role == Role.REACTION_KIND ? Register.KINDS - 1 : Register.WEIGHT_MAX;
+        Matcher count = COUNT.matcher(row.get(role));
+        if (!count.matches() || Integer.parseInt(count.group(1)) > max) {
+            throw new IllegalArgumentException(
+                    role.label() + ": " + Suspicion.shown(row.get(role)) + " (expected: 0 to " + max + ")");
+        }
+        return Integer.parseInt(count.group(1));
+    }
+
+    /**
+     * Makes the checks that need all rows.
+     *
+     * @throws Failure if a column's ids were rounded
+     */
+    void finish() {
+        if (!options.allowed().contains(Suspicion.ROUNDED)) {
+            longIds.forEach((role, ids) -> ids.requireExact(role));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package dev.likewise.cli.dump;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.likewise.cli.shell.Failure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files that are well-formed, but would give wrong likes if they were taken at face value. */
+class SuspiciousRowsTest {
+    @TempDir
+    Path dir;
+
+    private DumpReading dump;
+
+    @BeforeEach
+    void create() {
+        dump = new DumpReading(dir);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            NULL          | NULL
+            \\N           | NULL
+            nan           | PLACEHOLDER
+            None          | PLACEHOLDER
+            <NA>          | PLACEHOLDER
+            `#N/A`        | PLACEHOLDER
+            undefined     | PLACEHOLDER
+            7.0           | DECIMAL
+            1,234         | DECIMAL
+            1.23457E+11   | ROUNDED
+            1,23457E+11   | ROUNDED
+            1e+16         | ROUNDED
+            ` ann`        | SPACES
+            ann\u00A0     | SPACES
+            b'ann'        | QUOTES
+            ="007"        | QUOTES
+            CORP\\\\ann   | QUOTES
+            zo\uFFFD      | ENCODING
+            """)
+    void aDamagedIdIsRejectedUnlessItsKindIsAllowed(String id, Suspicion kind) throws IOException {
+        String quoted = '"' + id.replace("\"", "\"\"") + '"';
+        String text = "post,user\np," + quoted + "\n" + quoted + ",ann\n";
+
+        assertThat(dump.read(text)).isEmpty();
+        assertThat(dump.rejected).containsExactly("2 " + kind.reason("user", id), "3 " + kind.reason("post", id));
+        assertThat(dump.findings.remedies()).singleElement().asString().endsWith("--allow " + kind.label());
+
+        dump.allowed = Set.of(kind);
+        assertThat(dump.read(text)).containsExactly("p " + id, id + " ann");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"12e45", "Nan", "1.5", "007", "o'neil", "ann@example.com", "NÃO", "São Paulo", "🐀", "-5"})
+    void anOrdinaryIdIsAccepted(String id) throws IOException {
+        assertThat(dump.read("post,user\np," + id + "\n")).containsExactly("p " + id);
+    }
+
+    @Test
+    void longIdsThatAllEndInZerosWereRounded() throws IOException {
+        String rounded = "post,user\np,ann\np,1234567890123450000\np,1234567890123460000\n";
+
+        assertThatThrownBy(() -> dump.read(rounded)).hasMessageContainingAll("user id", "line 3", "--allow rounded");
+        assertThat(dump.read(rounded + "p,1234567890123456789\n")).hasSize(4);
+    }
+
+    @Test
+    void aRepeatedHeaderIsSkippedAndADifferentOneIsRejected() throws IOException {
+        assertThat(dump.read("post,user\n7,ann\n\uFEFFpost,user\n7,bob\nuser_id,post_id\n"))
+                .containsExactly("7 ann", "7 bob");
+        assertThat(dump.findings.warnings()).containsExactly("line 3: the header is repeated and was skipped");
+        assertThat(dump.rejected).containsExactly("5 row: 'user_id,post_id' looks like a header");
+
+        dump.header = List.of("post", "user");
+        assertThat(dump.read("post_id,user_id\n7,ann\n")).containsExactly("7 ann");
+        assertThat(dump.rejected).hasSize(1);
+    }
+
+    @Test
+    void missingAndImplausibleDatesAreWarnedAbout() throws IOException {
+        dump.read("post,user,date\n" + "p,a,NaT\n".repeat(7) + "p,b,1970-01-20 18:00:00\n");
+
+        assertThat(dump.findings.warnings())
+                .map(warning -> warning.replaceFirst(", (so|which) .*", ""))
+                .containsExactly(
+                        "lines 2, 3, 4, 5, 6 and 2 more: the date is missing", "line 9: the date is before 1990");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "post,user,note\n7,ann,x\n",
+                "post,user,count\n7,ann,5\n",
+                "post,user,user\n7,ann,bob\n",
+                "post_id,comment_id,user\n7,8,ann\n",
+                "comment_id,user\n8,ann\n",
+                "status,user\nlike,ann\n",
+                ",post,user\n0,7,ann\n",
+                "{\"post\":7,\"user\":\"ann\"}\n{\"post\":7,\"user\":\"bob\",\"deleted\":true}\n"
+            })
+    void noColumnIsSkippedOrGuessedSilently(String text) {
+        assertThatThrownBy(() -> dump.read(text)).isInstanceOf(ColumnAdvice.Needed.class);
+    }
+
+    @Test
+    void optionsDecideAboutEachColumn() throws IOException {
+        dump.roles = Map.of("comment_id", "post", "fan", "user");
+        dump.ignored = List.of("post_id", "fan.2");
+        dump.where = List.of("kind=a", "kind=b", "gone=", "bot!=t");
+
+        assertThat(dump.read("""
+                        post_id,comment_id,fan,fan,kind,gone,bot
+                        1,2,ann,x,a,,f
+                        1,2,bob,x,b,NULL,
+                        1,2,cy,x,c,,f
+                        1,2,dan,x,a,2020-01-01,f
+                        1,2,NULL,x,a,,t
+                        """)).containsExactly("2 ann", "2 bob");
+        assertThat(dump.contents.filtered()).isEqualTo(3);
+        assertThat(dump.rejected).isEmpty();
+    }
+
+    @Test
+    void aMisspelledOptionDoesNotGoUnnoticed() throws IOException {
+        String text = "post,user,type\n7,ann,Post\n7,bob,Comment\n";
+
+        dump.where = List.of("typ!=Comment");
+        assertThatThrownBy(() -> dump.read(text)).hasMessageContaining("--where: the file has no column 'typ'");
+
+        dump.where = List.of("type=Article");
+        assertThatThrownBy(() -> dump.read(text)).hasMessageContaining("no row matches --where");
+
+        dump.where = List.of("type!=comment");
+        assertThat(dump.read(text)).containsExactly("7 ann");
+        assertThat(dump.rejected).containsExactly("3 type: 'Comment' almost matches 'comment' of --where");
+    }
+
+    @Test
+    void theLatestActionOfEachUserWinsInAnyOrderOfTheRows() throws IOException {
+        assertThat(dump.read("""
+                        post,user,action,date,total
+                        p,ann,unlike,2020-01-02T00:00Z,
+                        p,ann,like,2020-01-01T00:00Z,
+                        p,bob,UNLIKE,2020-01-01T00:00Z,
+                        p,bob,like,2020-01-01T00:00Z,
+                        p,cy,view,2020-01-01T00:00Z,
+                        p,dan,unlike,,
+                        p,,,,10
+                        """))
+                .containsExactly("p -ann 2020-01-02T00:00:00.000000Z", "p bob 2020-01-01T00:00:00.000000Z", "p +9");
+        assertThat(dump.contents.superseded()).isEqualTo(2);
+        assertThat(dump.findings.warnings()).singleElement().asString().startsWith("line 5: no date orders");
+        assertThat(dump.rejected)
+                .map(why -> why.replaceFirst("( \\(|,).*", ""))
+                .containsExactly("6 action: 'view'", "7 date: missing");
+    }
+
+    @Test
+    void aFilterCannotHideUnlikes() throws IOException {
+        dump.where = List.of("status=like");
+
+        dump.read("post,user,status\n7,ann,like\n7,ann,unlike\n");
+
+        assertThat(dump.rejected).singleElement().asString().startsWith("3 --where would leave out this unlike");
+    }
+
+    @Test
+    void anActionColumnCannotBeInvertedOrPartlyAbsent() {
+        assertThatThrownBy(() -> dump.read("{\"post\":7,\"user\":1}\n{\"post\":7,\"user\":1,\"liked\":false}\n"))
+                .isInstanceOf(Failure.class)
+                .hasMessageStartingWith("line 1 has no action");
+
+        dump.roles = Map.of("is_deleted", "action");
+        assertThatThrownBy(() -> dump.read("post,user,is_deleted\n7,ann,t\n")).hasMessageContaining("deleted row");
+    }
+
+    @Test
+    void duplicatesDoNotChangeACount() throws IOException {
+        assertThat(dump.read("post,user,total,base_count\np,ann,5,\np,ann,5,\nq,,,3\nq,,,4\n"))
+                .containsExactly("p ann", "p ann", "q +3", "p +4");
+        assertThat(dump.rejected).containsExactly("5 base_count: 4, but line 4 says 3");
+    }
+}

@@ -1,0 +1,244 @@
+package dev.likewise.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.Subject;
+import dev.likewise.node.json.JsonObject;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Imports misleading files into a real node. In each file, {@code POST} stands for a post of the test's own. */
+@Slow
+class ImportSafetyTest {
+    private static final String COMMENTS = "post,user,date,setting,setting_key,setting_value\n";
+    private static final Pattern OPTION = Pattern.compile("(--[a-z-]+) ('[^']*'|[^\\s,;]+)");
+
+    @TempDir
+    static Path dir;
+
+    private static Forum forum;
+    private static int tests;
+
+    private String post;
+
+    @BeforeAll
+    static void start() {
+        forum = new Forum(Forum.config("safety", "us", dir.resolve("us")));
+    }
+
+    @AfterAll
+    static void stop() {
+        forum.close();
+    }
+
+    @BeforeEach
+    void choosePost() {
+        tests++;
+        post = "p" + tests;
+    }
+
+    /** Copies the options that follow {@code cue} in the error output, up to the next alternative. */
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            votable_type,votable_id,voter_id,vote_flag / Post,POST,1,t / Post,POST,2,f / Comment,POST,3,t => again with => 1
+            id,votable_type,votable_id,voter_type,voter_id,vote_flag,vote_scope,vote_weight,created_at,updated_at \
+            / 1,Post,POST,User,1,t,,1,2020-01-01,2020-01-01 / 2,Post,POST,User,2,f,,1,2020-01-01,2020-01-01 => again with => 1
+            likeable_type,likeable_id,user_id / App\\Models\\Post,POST,1 / App\\Models\\Comment,POST,2 => again with => 1
+            post_id,user_id,score / POST,1,1 / POST,2,-1 / POST,3,-1                        => again with => 1
+            post_id,user_id,status / POST,1,like / POST,2,like / POST,2,unlike              => again with => 1
+            post_id,user_id,status / POST,1,active / POST,2,deleted                         => again with => 1
+            post_id,user_id,deleted_at / POST,1,NULL / POST,2,2020-01-01                    => again with => 1
+            post_id,user_id,deleted_at / POST,1,0000-00-00 00:00:00 / POST,2,2020-01-01     => again with => 1
+            post_id,user_id,Is Deleted / POST,1,False / POST,2,True / POST,3,               => again with => 1 3
+            ,post_id,user_id / 0,POST,1 / 1,POST,2                                          => again with => 1 2
+            post_id,user_id,state / POST,1,0 / POST,2,1                                     => them with  => 1
+            post_id,user_id,source / POST,1,web / POST,2,ios                                => not matter => 1 2
+            post_id,comment_id,user_id / POST,,1 / POST,9,2                                 => them with  => 1
+            post_id,user_id,user_id / POST,1,2                                              => instead of => 2
+            post_id,user_id,stamp / POST,1,2020-01-01                                       => of the like => 1
+            post_id,user_id,count / POST,1,2 / POST,2,2                                     => of likes   => 1 2
+            thing,user_id / POST,1                                                          => one with   => 1
+            post,user,event / POST,1,like / POST,2,page view                                => a like,    => 1
+            post,user,date / POST,1,31.01.2024 09:30                                        => hint:      => 1
+            post,user / POST,nan                                                            => as it is   => nan
+            post,user / POST,zoë                                                            => Americas   => zoë
+            post\tuser / POST\ta\\c                                                         => hint:      => a\\c
+            """)
+    void copiedAdviceGivesTheRightLikes(String rows, String cue, String likers) throws IOException {
+        Path file = Files.writeString(
+                dir.resolve(post), rows.replace(" / ", "\n").replace("POST", post) + "\n", StandardCharsets.ISO_8859_1);
+
+        CommandRun refused = forum.run("import", file.toString());
+
+        assertThat(refused.exitCode()).as(refused.toString()).isIn(ExitCode.USAGE, ExitCode.NO);
+        assertThat(refused.err()).contains(cue);
+        assertThat(likers()).isEmpty();
+
+        String advice = refused.err().substring(refused.err().indexOf(cue)).split("\n|;| or |\\. ", -1)[0];
+        List<String> arguments = new ArrayList<>(List.of(file.toString()));
+        for (Matcher option = OPTION.matcher(advice); option.find(); ) {
+            arguments.addAll(List.of(option.group(1), option.group(2).replace("'", "")));
+        }
+        forum.ok("import", arguments.toArray(String[]::new));
+        assertThat(String.join(" ", likers())).isEqualTo(likers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"state,0,1", "rating,1,5", "votable_type,Article,Comment", "vote_flag,f,f", "dislike,t,f", "is_spam,1,1"
+    })
+    void ambiguousColumnsGetNoRecommendation(String column, String first, String second) throws IOException {
+        CommandRun run =
+                forum.run("import", file("post,user," + column + "\nPOST,1," + first + "\nPOST,2," + second + "\n"));
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("if only some of its values").doesNotContain("again with");
+    }
+
+    @Test
+    void nullUsersStopTheImportAndAreNamedByLine() throws IOException {
+        String file = file("post,user\nPOST,NULL\nPOST,ann\nPOST,\\N\n");
+
+        CommandRun run = forum.run("import", file);
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(run.err()).contains("line 2: user: 'NULL'", "line 4: user: '\\N'", "--skip-rejected");
+        assertThat(likers()).isEmpty();
+
+        assertThat(forum.run("import", file, "--skip-rejected").exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(likers()).containsExactly("ann");
+    }
+
+    @Test
+    void theDryRunShowsTheColumnsAndSampleRows() throws IOException {
+        String file = file("id,type,item_id,member,created_at\n1,Post,a,ann,2020-01-01 10:00\n2,Comment,b,bob,\n");
+
+        CommandRun run =
+                forum.ok("import", file, "--dry-run", "--ignore", "id", "--where", "type=Post", "--zone", "+02:00");
+
+        assertThat(run.out()).startsWith("""
+                COLUMN      READ AS    VALUES
+                id          ignored    1 (1), 2 (1)
+                type        only Post  Post (1), Comment (1)
+                item_id     post       a, b
+                member      user       ann, bob
+                created_at  date       2020-01-01 10:00, (empty)
+
+                LINE  POST  USER  DATE                         READ AS
+                   2  a     ann   2020-01-01T08:00:00.000000Z  like
+                """);
+        assertThat(run.err()).contains("--where left out 1 row");
+    }
+
+    @Test
+    void anUnlikeRemovesAnOlderLikeButNotANewerOne() throws IOException {
+        forum.ok("import", file("post,user,date\nPOST,ann,2020-01-01\nPOST,bob,2022-01-01\n"));
+        String log = file("post,user,action,date\nPOST,ann,unlike,2021-01-01\nPOST,bob,unlike,2021-01-01\n");
+
+        forum.ok("import", log);
+
+        assertThat(likers()).containsExactly("bob");
+        assertThat(forum.ok("import", log, "--check").out())
+                .containsPattern("as in the file +1")
+                .containsPattern("overruled by a newer tap +1");
+    }
+
+    @Test
+    void repliesToRepliesAppearUnderTheTopLevelCommentInAnyOrderAndAcrossBatches() throws IOException {
+        // More likes than fit into a batch separate the top-level comment from its replies.
+        String likes = IntStream.range(0, 8_200)
+                .mapToObj(user -> "other,u" + user + ",2020-01-01,,,\n")
+                .collect(Collectors.joining());
+        String file = file(COMMENTS + "POST,dan,2020-01-01,comment_like," + id(3) + ",\n" + comment(3, "cy", 2)
+                + comment(2, "bob", 1) + comment(1, "ann", 0) + likes);
+
+        forum.ok("import", file, "--dry-run");
+        forum.ok("import", file, "--strict");
+        forum.ok("import", file(COMMENTS + comment(4, "dan", 3)), "--strict");
+
+        String page = forum.call("ann", "GET /v1/posts/" + post + "/comments/" + id(1) + "/replies");
+        assertThat(JsonObject.read(Ids.utf8(page)).list("comments"))
+                .map(reply -> reply.text("author") + "@"
+                        + reply.optionalText("mention").orElse(""))
+                .containsExactly("bob@", "cy@bob", "dan@cy");
+        forum.ok("import", file, "--check", "--strict");
+    }
+
+    @Test
+    void orphansAreRejectedBeforeAnythingIsWritten() throws IOException {
+        forum.ok("import", file(COMMENTS + comment(8, "ann", 0).replace("POST", "elsewhere")));
+        String file = file(COMMENTS + comment(1, "ann", 0) + comment(2, "bob", 9) + comment(3, "cy", 2)
+                + comment(4, "dan", 8) + "POST,,2020-01-01,pin," + id(9) + ",\n" + comment(5, "eve", 6)
+                + comment(6, "eve", 5));
+
+        CommandRun run = forum.run("import", file);
+
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
+        assertThat(run.err())
+                .contains("line 3: the comment " + id(9), "line 5: the comment " + id(8), "line 6: the comment")
+                .contains("line 7: parent: the replies form a cycle", "line 8: parent");
+        assertThat(forum.lines()).noneMatch(line -> line.post().equals(post));
+
+        CommandRun forced = forum.run("import", file, "--skip-rejected");
+        assertThat(forced.exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(forced.out())
+                .containsPattern("added +1\n")
+                .containsPattern("no such comment +4 +see line 3, 4, 5, 6");
+    }
+
+    @Test
+    void exportsOfFormulasAndSuspiciousIdsImportUnchanged() throws IOException {
+        forum.ok("import", file("post,user\n\"=HYPERLINK(\"\"x\"\")\",NULL\n"), "--allow", "null");
+        String escaped = dir.resolve("escaped.csv").toString();
+        String ndjson = dir.resolve("all.ndjson").toString();
+
+        assertThat(forum.ok("export").err()).contains("--escape-formulas");
+        assertThat(forum.ok("export", escaped, "--escape-formulas").err()).isEmpty();
+        forum.ok("export", ndjson);
+
+        assertThat(Files.readString(Path.of(escaped))).contains("\"'=HYPERLINK(");
+        forum.ok("import", escaped, "--check", "--strict");
+        forum.ok("import", ndjson, "--check", "--strict");
+        assertThat(forum.run("export", "--json", "--escape-formulas").exitCode())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    private List<String> likers() {
+        return forum.node().reads().members(Subject.post(post), "", 10).stream()
+                .map(liker -> liker.member())
+                .toList();
+    }
+
+    private static String id(int number) {
+        return "015b5a3c-7e21-7a40-8c55-%010d%02d".formatted(tests, number);
+    }
+
+    /** @param parent 0 for a top-level comment */
+    private static String comment(int number, String user, int parent) {
+        String value = "{'text':'hi'" + (parent == 0 ? "" : ",'parent':'" + id(parent) + "'") + "}";
+        return "POST," + user + ",2020-01-01,comment," + id(number) + ",\"" + value.replace("'", "\"\"") + "\"\n";
+    }
+
+    private String file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(dir, "dump", ""), text.replace("POST", post))
+                .toString();
+    }
+}

@@ -2,6 +2,7 @@ package dev.likewise.cli.replay;
 
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.command.ClientCommand;
+import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.replay.Player.PlayOptions;
 import dev.likewise.cli.replay.Player.Played;
 import dev.likewise.cli.replay.Player.Spread;
@@ -16,6 +17,7 @@ import dev.likewise.cli.shell.Table;
 import dev.likewise.cli.shell.Text;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -79,6 +81,14 @@ public final class ReplayCommand extends ClientCommand {
             description = "How long to retry one tap (default: 60s).")
     Duration giveUpAfter;
 
+    @Option(
+            names = "--allow",
+            paramLabel = "KIND",
+            split = ",",
+            description =
+                    "Accept ids that look damaged: null, placeholder, decimal, rounded, spaces, quotes or encoding.")
+    List<String> allowed = new ArrayList<>();
+
     @Option(names = "--verify", description = "Check the final counts against the file.")
     boolean verify;
 
@@ -100,7 +110,7 @@ public final class ReplayCommand extends ClientCommand {
             throw Failure.usage(
                     "replay plays the users of its file: leave out --user and tokens, on nodes with auth none");
         }
-        Trace trace = Trace.read(file);
+        Trace trace = Trace.read(file, Suspicion.labelled(allowed));
         Outcome outcome = Outcome.of(trace);
         List<NodeClient> nodes = nodes();
         output.note("seed " + options.seed());

@@ -1,5 +1,6 @@
 package dev.likewise.cli.replay;
 
+import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.crdt.Ids;
 import java.io.BufferedInputStream;
@@ -18,6 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Recorded taps, in order. Users, posts and taps are numbered from 0 as they appear. Does not change after it is read.
@@ -33,9 +36,12 @@ final class Trace {
     private int[] lineOf = new int[1024];
     private int taps;
 
-    /** @throws Failure if the file cannot be read or a line is not a tap; names the line */
-    static Trace read(Path file) {
-        TraceReader reader = new TraceReader(file);
+    /**
+     * @param allowed the kinds of suspicious ids to accept
+     * @throws Failure if the file cannot be read or a line is not a tap; names the line
+     */
+    static Trace read(Path file, Set<Suspicion> allowed) {
+        TraceReader reader = new TraceReader(file, allowed);
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             return reader.read(in);
         } catch (IOException e) {
@@ -159,10 +165,14 @@ final class Trace {
 
         private final Path file;
         private final Trace trace = new Trace();
+        private final Set<Suspicion> allowed;
+        private long[] millisOf = new long[1024];
+        private boolean sorted = true;
         private int line;
 
-        private TraceReader(Path file) {
+        private TraceReader(Path file, Set<Suspicion> allowed) {
             this.file = file;
+            this.allowed = allowed;
         }
 
         private Trace read(InputStream in) throws IOException {
@@ -182,7 +192,23 @@ final class Trace {
             if (trace.taps() == 0) {
                 throw Failure.usage(file + " holds no taps (expected: lines of " + HEADING + ")");
             }
+            if (!sorted) {
+                requireOrderWithinPairs();
+            }
             return trace;
+        }
+
+        /** The last line of a user and a post decides, so it must also be their latest tap. */
+        private void requireOrderWithinPairs() {
+            Map<Long, Integer> previous = new HashMap<>();
+            for (int tap = 0; tap < trace.taps(); tap++) {
+                Integer before = previous.put(trace.pairOf(tap), tap);
+                if (before != null && millisOf[tap] < millisOf[before]) {
+                    line = trace.lineOf(tap);
+                    throw bad("ts_ms: earlier than line " + trace.lineOf(before)
+                            + " of the same user and post (expected: a file that is sorted by ts_ms)");
+                }
+            }
         }
 
         private void take(ByteArrayOutputStream bytes) {
@@ -217,7 +243,27 @@ final class Trace {
             } catch (IllegalArgumentException e) {
                 throw bad(e.getMessage());
             }
+            requireUnsuspicious("user", fields[1]);
+            requireUnsuspicious("post", fields[2]);
+            addTime(Long.parseLong(fields[0]));
             trace.add(line, fields[1], fields[2], fields[3].equals("like"));
+        }
+
+        private void requireUnsuspicious(String name, String id) {
+            Optional<Suspicion> suspicion = Suspicion.about(id, allowed);
+            if (suspicion.isPresent()) {
+                throw bad(suspicion.get().reason(name, id) + " (if that is the real id, add --allow "
+                        + suspicion.get().label() + ")");
+            }
+        }
+
+        private void addTime(long millis) {
+            int tap = trace.taps();
+            if (tap == millisOf.length) {
+                millisOf = Arrays.copyOf(millisOf, 2 * tap);
+            }
+            millisOf[tap] = millis;
+            sorted &= tap == 0 || millisOf[tap - 1] <= millis;
         }
 
         private String decoded(byte[] utf8) {

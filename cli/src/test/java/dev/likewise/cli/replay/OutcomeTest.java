@@ -7,6 +7,7 @@ import dev.likewise.testkit.Prerequisites;
 import dev.likewise.testkit.Slow;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OutcomeTest {
@@ -25,7 +26,7 @@ class OutcomeTest {
     void theRecordedTracesComeToWhatTheirFiguresSay() {
         Path file = Prerequisites.trace("polis-likes.csv");
 
-        Trace trace = Trace.read(file);
+        Trace trace = Trace.read(file, Set.of());
         Outcome outcome = Outcome.of(trace);
 
         assertThat(trace.taps()).isEqualTo(88_160);

@@ -3,12 +3,14 @@ package dev.likewise.cli.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.likewise.cli.dump.Suspicion;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +63,22 @@ class TraceReaderTest {
     }
 
     @Test
+    void aDamagedIdIsRejectedUnlessItsKindIsAllowed() throws IOException {
+        assertThatThrownBy(() -> read("1,NULL,p1,like\n")).hasMessageContainingAll("line 1: user", "--allow null");
+        assertThatThrownBy(() -> read("1,u1,7.0,like\n")).hasMessageContainingAll("line 1: post", "--allow decimal");
+        assertThat(Trace.read(directory.resolve("t.csv"), Set.of(Suspicion.DECIMAL))
+                        .posts())
+                .containsExactly("7.0");
+    }
+
+    @Test
+    void tapsOfOneUserOnOnePostMustBeInTheOrderOfTheirTimes() throws IOException {
+        assertThat(read("2,u1,p1,like\n1,u2,p1,like\n").taps()).isEqualTo(2);
+        assertThatThrownBy(() -> read("2,u1,p1,unlike\n1,u1,p1,like\n"))
+                .hasMessageContaining("line 2: ts_ms: earlier than line 1");
+    }
+
+    @Test
     void bytesThatAreNotUtf8AreNamed() {
         assertThatThrownBy(() -> read("1,u1,p1,like\n2,\u00FF,p1,like\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageContaining("line 2: not UTF-8");
@@ -74,7 +92,7 @@ class TraceReaderTest {
     @Test
     void anEmptyFileAndAMissingOneAreSaidToBe() {
         assertThatThrownBy(() -> read("ts_ms,user,post,action\n")).hasMessageContaining("holds no taps");
-        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv")))
+        assertThatThrownBy(() -> Trace.read(directory.resolve("nowhere.csv"), Set.of()))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("cannot read");
     }
@@ -102,6 +120,6 @@ class TraceReaderTest {
     }
 
     private Trace read(byte[] bytes) throws IOException {
-        return Trace.read(Files.write(directory.resolve("t.csv"), bytes));
+        return Trace.read(Files.write(directory.resolve("t.csv"), bytes), Set.of());
     }
 }

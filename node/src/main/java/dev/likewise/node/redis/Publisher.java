@@ -31,14 +31,12 @@ final class Publisher implements CountWatch, AutoCloseable {
     static final int CHANGED_POSTS_MAX = 100_000;
 
     /** The patterns of all clients together. Each is tried on each changed post. Further ones get an error. */
-    private static final int PATTERNS_MAX = 256;
+    static final int PATTERNS_MAX = 256;
 
     /** One message. All subscribers share it. */
     record Count(String channel, String text) {}
 
-    /** One permit for each channel that a client may still subscribe to. */
-    final Semaphore channelRoom;
-
+    /** One permit for each pattern that a client may still subscribe to. */
     final Semaphore patternRoom = new Semaphore(PATTERNS_MAX);
 
     private final LikeReader reader;
@@ -50,7 +48,6 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     Publisher(LikeReader reader, LiveSettings settings, Supervisor supervisor) {
         this.reader = reader;
-        this.channelRoom = new Semaphore(settings.watchedMax());
         this.ticker = supervisor.worker("redis-publish");
         ticker.repeat(Duration.ofMillis(settings.tickMillis()), this::publish);
     }
@@ -109,7 +106,9 @@ final class Publisher implements CountWatch, AutoCloseable {
 
     private void publish() {
         if (overflowed.getAndSet(false)) {
-            byPattern.forEach(Subscriber::disconnect);
+            RedisError error = RedisError.tooLarge("patterns follow at most " + CHANGED_POSTS_MAX
+                    + " changed posts in one live-tick, so counts were missed: subscribe again");
+            byPattern.forEach(subscriber -> subscriber.disconnect(error));
         }
         List<Count> all = new ArrayList<>();
         Map<Subscriber, List<Count>> messages = new HashMap<>();

@@ -228,7 +228,7 @@ public final class ImportCommand extends ClientCommand {
         }
         if (contents.undated() > 0) {
             output.note("the time of the dump, " + Dates.text(dumpedMicros) + ", is the date of "
-                    + Text.count(contents.undated(), "line")
+                    + Text.count(contents.undated(), "row")
                     + (reading.asOf == null ? " (change it with --as-of)" : ""));
         }
     }

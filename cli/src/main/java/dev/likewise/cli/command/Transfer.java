@@ -3,7 +3,6 @@ package dev.likewise.cli.command;
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.dump.Dump;
-import dev.likewise.cli.dump.Dump.Entry;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.ProgressBar;
@@ -42,7 +41,7 @@ final class Transfer {
         private final long[] counts = new long[Outcome.values().length];
         private final Map<Outcome, List<Long>> first = new EnumMap<>(Outcome.class);
 
-        private void add(List<Outcome> outcomes, List<Entry> batch) {
+        private void add(List<Outcome> outcomes, List<Dump.Entry> batch) {
             for (int i = 0; i < batch.size(); i++) {
                 Outcome outcome = outcomes.get(i);
                 if (counts[index(outcome)]++ < NAMED_MAX) {
@@ -93,7 +92,7 @@ final class Transfer {
      *
      * @param orphans called on another thread, before this method returns
      */
-    void findOrphans(CellNodes node, Consumer<Entry> orphans) {
+    void findOrphans(CellNodes node, Consumer<Dump.Entry> orphans) {
         new Pass("references checked", dump.contents().unresolved(), batch -> {
                     List<Outcome> outcomes = ask(node, batch, true, OptionalLong.empty());
                     for (int i = 0; i < batch.size(); i++) {
@@ -163,8 +162,8 @@ final class Transfer {
         return found;
     }
 
-    private List<Outcome> ask(CellNodes node, List<Entry> batch, boolean dryRun, OptionalLong dumpedMicros) {
-        List<DumpLine> lines = batch.stream().map(Entry::line).toList();
+    private List<Outcome> ask(CellNodes node, List<Dump.Entry> batch, boolean dryRun, OptionalLong dumpedMicros) {
+        List<DumpLine> lines = batch.stream().map(Dump.Entry::line).toList();
         List<Outcome> outcomes = new ArrayList<>(new Polling(time, patience)
                 .patiently(
                         () -> node.importLines(lines, dryRun, dumpedMicros),
@@ -180,21 +179,21 @@ final class Transfer {
 
     /** One reading of the dump, with its progress. */
     private final class Pass {
-        private final Consumer<List<Entry>> send;
+        private final Consumer<List<Dump.Entry>> send;
         private final ProgressBar bar;
         private final ExecutorService sender = Executors.newSingleThreadExecutor(task -> new Thread(task, "import"));
         private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
-        private List<Entry> batch = new ArrayList<>();
+        private List<Dump.Entry> batch = new ArrayList<>();
         private int batchBytes;
         private long done;
         private long loggedNanos = time.nanos();
 
-        Pass(String noun, long lines, Consumer<List<Entry>> send) {
+        Pass(String noun, long lines, Consumer<List<Dump.Entry>> send) {
             this.send = send;
             this.bar = new ProgressBar(lines, noun, time.nanos());
         }
 
-        void run(Consumer<Consumer<Entry>> source) {
+        void run(Consumer<Consumer<Dump.Entry>> source) {
             try {
                 source.accept(entry -> {
                     int bytes = entry.line().bytesMax();
@@ -220,7 +219,7 @@ final class Transfer {
         }
 
         private void flush() {
-            List<Entry> full = batch;
+            List<Dump.Entry> full = batch;
             batch = new ArrayList<>();
             batchBytes = 0;
             sending.join();

@@ -94,7 +94,9 @@ final class Column {
 
     /** The first values, such as {@code Post (2), Comment (1)}. The numbers of rows are shown for a category. */
     String summary() {
-        boolean category = !moreValues && role.filter(one -> one != Role.ACTION).isEmpty();
+        boolean category = !moreValues
+                && counts.values().stream().anyMatch(rows -> rows > 1)
+                && role.filter(one -> one != Role.ACTION).isEmpty();
         return counts.entrySet().stream()
                 .limit(SHOWN_MAX)
                 .map(value -> (value.getKey().isEmpty() ? "(empty)" : Text.cut(value.getKey(), SHOWN_CELLS_MAX))

@@ -1,7 +1,6 @@
 package dev.likewise.cli.dump;
 
 import dev.likewise.cli.consumer.ScratchStore;
-import dev.likewise.cli.dump.Dump.Entry;
 import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.http.admin.DumpLine;
@@ -61,7 +60,7 @@ final class RowIndex implements AutoCloseable {
      *
      * @return the user's previous action on the post
      */
-    Optional<DumpLine> addAction(Entry action) {
+    Optional<DumpLine> addAction(Dump.Entry action) {
         byte[] key = key(ACTIONS, action.line().post(), action.line().user());
         Optional<DumpLine> previous =
                 store().get(key).map(value -> decode(value).line());
@@ -72,9 +71,9 @@ final class RowIndex implements AutoCloseable {
     }
 
     /** @throws IllegalArgumentException if an earlier row gives the post another base count at the same date */
-    void addBaseCount(Entry base) {
+    void addBaseCount(Dump.Entry base) {
         DumpLine line = base.line();
-        Optional<Entry> first = putIfAbsent(
+        Optional<Dump.Entry> first = putIfAbsent(
                         key(BASE_COUNTS, line.post(), Long.toString(line.dateMicros())), encode(base))
                 .map(RowIndex::decode);
         if (first.isPresent() && first.get().line().baseCount() != line.baseCount()) {
@@ -94,7 +93,7 @@ final class RowIndex implements AutoCloseable {
     }
 
     /** Keeps an entry that has a {@link DumpLine#requiredComment}, until {@link #orderDependents}. */
-    void addDependent(Entry entry) {
+    void addDependent(Dump.Entry entry) {
         store().put(orderKey(UNORDERED, 0, entry.number()), encode(entry));
     }
 
@@ -103,12 +102,12 @@ final class RowIndex implements AutoCloseable {
      *
      * @param ordered receives each entry that is not rejected
      */
-    void orderDependents(Findings findings, Consumer<Entry> ordered) {
+    void orderDependents(Findings findings, Consumer<Dump.Entry> ordered) {
         scan(UNORDERED, entry -> {
             String post = entry.line().post();
             Optional<String> parent =
                     parentOf(post, entry.line().requiredComment().orElseThrow());
-            Entry placed = new Entry(entry.number(), entry.line(), parent.isPresent());
+            Dump.Entry placed = new Dump.Entry(entry.number(), entry.line(), parent.isPresent());
             int depth = 0;
             while (parent.isPresent() && depth <= DEPTH_MAX) {
                 depth++;
@@ -136,11 +135,11 @@ final class RowIndex implements AutoCloseable {
         return putIfAbsent(key(LIKERS, like.post(), like.user()), new byte[0]).isEmpty();
     }
 
-    void forEachLastAction(Consumer<Entry> action) {
+    void forEachLastAction(Consumer<Dump.Entry> action) {
         scan(ACTIONS, action);
     }
 
-    void forEachDependent(Consumer<Entry> action) {
+    void forEachDependent(Consumer<Dump.Entry> action) {
         scan(ORDERED, action);
     }
 
@@ -152,7 +151,7 @@ final class RowIndex implements AutoCloseable {
         return first;
     }
 
-    private void scan(byte table, Consumer<Entry> action) {
+    private void scan(byte table, Consumer<Dump.Entry> action) {
         try {
             if (store != null) {
                 store.scan(table, value -> action.accept(decode(value)));
@@ -174,7 +173,7 @@ final class RowIndex implements AutoCloseable {
                 .array();
     }
 
-    private static byte[] encode(Entry entry) {
+    private static byte[] encode(Dump.Entry entry) {
         byte[] line = DumpLine.encode(List.of(entry.line()));
         return ByteBuffer.allocate(ENTRY_HEADER_BYTES + line.length)
                 .putLong(entry.number())
@@ -183,10 +182,10 @@ final class RowIndex implements AutoCloseable {
                 .array();
     }
 
-    private static Entry decode(byte[] value) {
+    private static Dump.Entry decode(byte[] value) {
         DumpLine line = DumpLine.decode(Arrays.copyOfRange(value, ENTRY_HEADER_BYTES, value.length))
                 .get(0);
-        return new Entry(ByteBuffer.wrap(value).getLong(), line, value[Long.BYTES] == 1);
+        return new Dump.Entry(ByteBuffer.wrap(value).getLong(), line, value[Long.BYTES] == 1);
     }
 
     @Override

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Subject;
+import dev.likewise.node.api.DatedTaps;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -136,8 +140,8 @@ class ImportSafetyTest {
 
         assertThat(run.out()).startsWith("""
                 COLUMN      READ AS    VALUES
-                id          ignored    1 (1), 2 (1)
-                type        only Post  Post (1), Comment (1)
+                id          ignored    1, 2
+                type        only Post  Post, Comment
                 item_id     post       a, b
                 member      user       ann, bob
                 created_at  date       2020-01-01 10:00, (empty)
@@ -202,6 +206,15 @@ class ImportSafetyTest {
         assertThat(forced.out())
                 .containsPattern("added +1\n")
                 .containsPattern("no such comment +4 +see line 3, 4, 5, 6");
+    }
+
+    @Test
+    void anExportLeavesOutAPinThatAnImportWouldRejectAsAnOrphan() throws Exception {
+        RegisterKey pin = new RegisterKey(Subject.pins(post), id(1));
+        DatedTaps.write(forum.node().taps(), List.of(new Dated(pin, 1, HybridTimestamp.ofMicros(1))));
+
+        assertThat(forum.node().reads().members(pin.subject(), "", 1)).hasSize(1);
+        assertThat(forum.lines()).noneMatch(line -> line.post().equals(post));
     }
 
     @Test

@@ -49,8 +49,8 @@ public record CommentSettings(
         @Setting(
                 name = "filter-token-file",
                 expected = "a file",
-                help = "A file with a token that the node sends to filter-url as Authorization: Bearer. Read at"
-                        + " the start.")
+                help = "A file with a token that the node sends to filter-url as Authorization: Bearer, or with a"
+                        + " whole value such as Basic dXNlcjpwYXNz. Read at the start.")
         Optional<Path> filterTokenFile,
 
         @Setting(

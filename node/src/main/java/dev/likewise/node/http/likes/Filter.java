@@ -8,6 +8,8 @@ import dev.likewise.node.http.server.Json;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.json.JsonObject;
+import dev.likewise.node.net.ConnectionFailure;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,6 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class Filter implements AutoCloseable {
     /** The most open calls. Further questions count as late at once. */
     static final int CALLS_MAX = 256;
+
+    /** The longest response body. A longer one is no verdict. */
+    static final int BODY_BYTES_MAX = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(Filter.class);
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -81,8 +86,7 @@ public final class Filter implements AutoCloseable {
                 .header("Content-Type", "application/json");
         if (settings.filterTokenFile().isPresent()) {
             template.header(
-                    "Authorization",
-                    "Bearer " + token(settings.filterTokenFile().get()));
+                    "Authorization", authorization(settings.filterTokenFile().get()));
         }
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -98,19 +102,21 @@ public final class Filter implements AutoCloseable {
      */
     public static void requireToken(CommentSettings settings) throws IOException {
         if (settings.filterTokenFile().isPresent()) {
-            token(settings.filterTokenFile().get());
+            authorization(settings.filterTokenFile().get());
         }
     }
 
-    private static String token(Path file) throws IOException {
+    /** A token alone is a bearer token. A line such as {@code Basic dXNlcjpwYXNz} is sent as it is. */
+    private static String authorization(Path file) throws IOException {
         String token = Files.isReadable(file) && Files.isRegularFile(file)
                 ? Files.readString(file).strip()
                 : "";
-        if (!token.matches("[!-~]{1,1024}")) {
+        if (!token.matches("([A-Za-z]{1,20} )?[!-~]{1,1024}")) {
             throw new IOException("filter-token-file: '" + file
-                    + "' (expected: a readable file with one line of 1 to 1024 printable characters without spaces)");
+                    + "' (expected: a readable file with one line of 1 to 1024 printable characters without spaces,"
+                    + " optionally after a scheme such as Basic)");
         }
-        return token;
+        return token.contains(" ") ? token : "Bearer " + token;
     }
 
     /** Whether likes must ask. */
@@ -165,7 +171,7 @@ public final class Filter implements AutoCloseable {
     }
 
     /** The verdict; empty if none comes in time. The future never fails. */
-    private CompletableFuture<Optional<Verdict>> call(byte[] question) {
+    CompletableFuture<Optional<Verdict>> call(byte[] question) {
         if (!calls.tryAcquire()) {
             warn(CALLS_MAX + " calls are open");
             return CompletableFuture.completedFuture(Optional.empty());
@@ -173,30 +179,44 @@ public final class Filter implements AutoCloseable {
         HttpRequest request = template.copy()
                 .POST(HttpRequest.BodyPublishers.ofByteArray(question))
                 .build();
-        CompletableFuture<HttpResponse<byte[]>> call =
-                client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        CompletableFuture<byte[]> body = new CompletableFuture<>();
+        CompletableFuture<?> call = client.sendAsync(request, head -> collect(head.statusCode(), body));
+        call.whenComplete((response, failure) ->
+                body.completeExceptionally(failure == null ? new IOException("no response") : failure));
         // The client's own timeout ends with the headers, so a body that hangs needs this one.
-        return call.copy()
-                .orTimeout(settings.filterTimeoutMillis(), TimeUnit.MILLISECONDS)
+        return body.orTimeout(settings.filterTimeoutMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> {
-                    call.cancel(true);
                     calls.release();
                     if (failure != null) {
-                        warn((failure.getCause() == null ? failure : failure.getCause())
-                                .getClass()
-                                .getSimpleName());
+                        // Only now, because cancelling closes a connection that could be reused.
+                        call.cancel(true);
+                        warn(ConnectionFailure.of(failure).reason());
                         return Optional.empty();
                     }
                     return verdictIn(response);
                 });
     }
 
-    private Optional<Verdict> verdictIn(HttpResponse<byte[]> response) {
-        try {
-            if (response.statusCode() == 200) {
-                return Optional.of(Verdict.of(JsonObject.read(response.body()).text("verdict")));
+    /** Completes {@code body}, and fails it as soon as the status or the length rules out a verdict. */
+    private static HttpResponse.BodySubscriber<Void> collect(int status, CompletableFuture<byte[]> body) {
+        if (status != 200) {
+            body.completeExceptionally(new IOException("status " + status));
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return HttpResponse.BodySubscribers.ofByteArrayConsumer(chunk -> {
+            if (chunk.isEmpty()) {
+                body.complete(bytes.toByteArray());
+            } else if (bytes.size() + chunk.get().length > BODY_BYTES_MAX) {
+                body.completeExceptionally(new IOException("a body of more than " + BODY_BYTES_MAX + " bytes"));
+            } else {
+                bytes.writeBytes(chunk.get());
             }
-            warn("status " + response.statusCode());
+        });
+    }
+
+    private Optional<Verdict> verdictIn(byte[] body) {
+        try {
+            return Optional.of(Verdict.of(JsonObject.read(body).text("verdict")));
         } catch (RuntimeException notAVerdict) {
             // The answer may quote the comment, so the log must not have it.
             warn("a body without \"verdict\": \"pass\", \"hold\" or \"refuse\"");

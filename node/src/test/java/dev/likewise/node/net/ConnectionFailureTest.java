@@ -1,0 +1,38 @@
+package dev.likewise.node.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.node.net.ConnectionFailure.Kind;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.ProtocolException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import org.junit.jupiter.api.Test;
+
+/** The causes that cannot be provoked on loopback. The tests of the commands provoke the others. */
+class ConnectionFailureTest {
+    @Test
+    void aFailedLookupIsNotReportedAsARefusedConnection() {
+        Throwable ofHttpClient = new ConnectException().initCause(new UnresolvedAddressException());
+
+        assertThat(ConnectionFailure.of(ofHttpClient).kind()).isEqualTo(Kind.DNS);
+        assertThat(ConnectionFailure.of(new IOException(new UnknownHostException("s3.invalid")))
+                        .sentence("S3"))
+                .isEqualTo("could not reach S3 (unknown host): check the host name and this machine's DNS");
+    }
+
+    @Test
+    void aConnectTimeoutIsATimeout() {
+        assertThat(ConnectionFailure.of(new ConnectException("Connection timed out"))
+                        .kind())
+                .isEqualTo(Kind.TIMEOUT);
+    }
+
+    @Test
+    void aMalformedResponseIsNotQuoted() {
+        assertThat(ConnectionFailure.of(new ProtocolException("Invalid status line: a comment"))
+                        .reason())
+                .isEqualTo("the response is not valid HTTP");
+    }
+}

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,17 +20,6 @@ import java.util.stream.Stream;
  * @param holder {@code List} if it can be given several times, {@code Optional} if it may have no value, else the type
  */
 record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
-    private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18})([A-Za-z]*)");
-    private static final List<Unit> COUNTS = List.of(new Unit("", 1));
-    private static final List<Unit> SIZES =
-            List.of(new Unit("GiB", 1L << 30), new Unit("MiB", 1L << 20), new Unit("KiB", 1L << 10), new Unit("", 1));
-    private static final List<Unit> DURATIONS = List.of(
-            new Unit("d", 86_400_000),
-            new Unit("h", 3_600_000),
-            new Unit("min", 60_000),
-            new Unit("s", 1_000),
-            new Unit("ms", 1));
-
     /** Defaults that depend on the machine. */
     private static final Map<String, Long> OF_MACHINE = ofMachine();
 
@@ -43,8 +30,6 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
             return Stream.of(part.getRecordComponents()).map(SettingItem::of).toList();
         }
     };
-
-    private record Unit(String name, long factor) {}
 
     private static Map<String, Long> ofMachine() {
         long processors = Runtime.getRuntime().availableProcessors();
@@ -109,15 +94,16 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
             return setting.expected();
         }
         if (!setting.range().isEmpty()) {
-            List<Unit> units = units();
-            return (units == SIZES ? "a size from " : units == DURATIONS ? "a duration from " : "") + setting.range();
+            Units units = units();
+            return (units == Units.SIZE ? "a size from " : units == Units.DURATION ? "a duration from " : "")
+                    + setting.range();
         }
         return type == boolean.class ? "true or false" : setting.pattern().replace("|", " or ");
     }
 
-    private List<Unit> units() {
+    private Units units() {
         String range = setting.range();
-        return range.endsWith("iB") ? SIZES : range.matches(".*[0-9]") ? COUNTS : DURATIONS;
+        return range.endsWith("iB") ? Units.SIZE : range.matches(".*[0-9]") ? Units.COUNT : Units.DURATION;
     }
 
     /**
@@ -128,9 +114,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
      */
     Object parse(String text) {
         if (!setting.range().isEmpty()) {
-            long value = number(text);
+            long value = units().parse(text);
             String[] ends = setting.range().split(" to ");
-            require(value >= number(ends[0]) && value <= number(ends[1]));
+            require(value >= units().parse(ends[0]) && value <= units().parse(ends[1]));
             return type == int.class ? (Object) Math.toIntExact(value) : (Object) value;
         }
         if (type == boolean.class) {
@@ -154,17 +140,6 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         return text;
     }
 
-    private long number(String text) {
-        Matcher form = NUMBER.matcher(text);
-        require(form.matches());
-        for (Unit unit : units()) {
-            if (unit.name.equals(form.group(2))) {
-                return Math.multiplyExact(Long.parseLong(form.group(1)), unit.factor);
-            }
-        }
-        throw new IllegalArgumentException("no unit");
-    }
-
     private static void require(boolean allowed) {
         if (!allowed) {
             throw new IllegalArgumentException("not allowed");
@@ -176,17 +151,9 @@ record SettingItem(Setting setting, Class<?> type, Class<?> holder) {
         return String.join(",", values.stream().map(this::show).toList());
     }
 
-    /** A number in the largest unit in which it is whole. */
     private String show(Object value) {
         if (value instanceof Number number) {
-            long rest = number.longValue();
-            List<Unit> units = units();
-            Unit least = units.get(units.size() - 1);
-            Unit unit = units.stream()
-                    .filter(one -> rest != 0 && rest % one.factor == 0)
-                    .findFirst()
-                    .orElse(least);
-            return rest / unit.factor + unit.name;
+            return units().format(number.longValue());
         }
         return value instanceof InetSocketAddress address ? HostPort.text(address) : value.toString();
     }

@@ -32,7 +32,7 @@ final class ConfigurationDocument {
             3. in a properties file named by `--config FILE` or `LIKEWISE_CONFIG`: `name=value`, in UTF-8.
 
             A setting that may be repeated takes `--peer a:1 --peer b:1`, or a list with commas. A duration is a number and `ms`,
-            `s`, `min`, `h` or `d`. A size is a number and `KiB`, `MiB` or `GiB`, or a number of bytes. An unknown name, a wrong
+            `s`, `m` (or `min`), `h` or `d`, as in the options of commands. A size is a number and `KiB`, `MiB` or `GiB`, or a number of bytes. An unknown name, a wrong
             value or an impossible combination stops the start with exit code 2.
             `likewise node --print-config` prints the effective settings as a file that
             `--config` reads. Settings without a value are comments in it.

@@ -9,17 +9,20 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Change;
+import dev.likewise.node.disk.Trees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -45,6 +48,9 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
 
     /** The most rows that one batch looks at to drop them. */
     private static final int SWEEP_ROWS = 5_000;
+
+    /** The empty file that marks a directory as a ledger's. */
+    private static final String MARK = "likewise-ledger";
 
     private static final int BLOOM_BITS = 10;
     private static final int LOG_FILES = 3;
@@ -128,7 +134,7 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
         RocksDB.loadLibrary();
         Ledger ledger = new Ledger(directory, listener, clock);
         try {
-            Files.createDirectories(directory);
+            claim(directory);
             ledger.db = RocksDB.open(ledger.options, directory.toString());
             ledger.exportNumber = number(ledger.db.get(EXPORT_NUMBER));
             return ledger;
@@ -136,7 +142,20 @@ public final class Ledger implements FeedConsumer, AutoCloseable {
             ledger.close();
             String why = e instanceof IOException io ? Failure.fileReason(io) : e.getMessage();
             throw Failure.usage(
-                    "cannot open " + directory + " (" + why + "): give a directory that no other command uses", e);
+                    "cannot open " + directory + " (" + why + "): give a directory that nothing else uses", e);
+        }
+    }
+
+    /** RocksDB deletes or renames every file whose name looks like one of its own, such as {@code 000001.log}. */
+    private static void claim(Path directory) throws IOException {
+        Path mark = directory.resolve(MARK);
+        Files.createDirectories(directory);
+        if (!Files.exists(mark)) {
+            List<String> others = Trees.others(directory, Set.of(MARK, "lost+found"));
+            if (!others.isEmpty()) {
+                throw new IOException("it is not empty and holds no consumer's state, but '" + others.get(0) + "'");
+            }
+            Files.write(mark, NOTHING, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         }
     }
 

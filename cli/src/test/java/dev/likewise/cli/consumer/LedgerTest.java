@@ -12,6 +12,8 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
 import dev.likewise.node.api.Change;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -44,6 +46,14 @@ class LedgerTest {
     }
 
     /** Changes in any order, exports that disagree with them, exports that are cut off, and restarts. */
+    @Test
+    void aDirectoryWithOtherFilesIsRefusedBeforeRocksDbDeletesThem() throws IOException {
+        Path foreign = Files.writeString(dir.resolve("000001.sst"), "not ours");
+
+        assertThatThrownBy(() -> open(Instant.EPOCH).close()).hasMessageContaining("holds no consumer's state");
+        assertThat(foreign).hasContent("not ours");
+    }
+
     @Test
     void theDeltasAlwaysAddUpToTheWinners() {
         SplittableRandom random = new SplittableRandom(1);
@@ -179,7 +189,7 @@ class LedgerTest {
     @Test
     void twoCommandsCannotShareADirectory() {
         try (Ledger first = open(NOW)) {
-            assertThatThrownBy(() -> open(NOW)).isInstanceOf(Failure.class).hasMessageContaining("no other command");
+            assertThatThrownBy(() -> open(NOW)).isInstanceOf(Failure.class).hasMessageContaining("nothing else uses");
             assertThat(first.cursor()).isEmpty();
         }
     }

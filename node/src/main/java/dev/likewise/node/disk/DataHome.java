@@ -26,7 +26,7 @@ import java.util.Set;
 public final class DataHome {
     /** Left by an unfinished start, or created by the file system. */
     private static final Set<String> OF_UNFINISHED_STARTS =
-            Set.of("joining", "joining.new", "former-lives", "former-lives.new", "db.new", "backup.new", "lost+found");
+            Set.of("joining", "joining.new", "former-lives", "former-lives.new", "db.new", "lost+found");
 
     private final NodeConfig config;
     private final StoreSettings options;
@@ -54,7 +54,10 @@ public final class DataHome {
                             + " a whole one): run 'likewise restore' again, or use another directory");
         }
         try {
-            files.removeUnfinishedBackup();
+            if (RocksNodeStore.exists(config.data())) {
+                // Without a store, a directory of this name is somebody else's.
+                files.removeUnfinishedBackup();
+            }
             startOver.finish();
             RocksNodeStore store = RocksNodeStore.exists(config.data()) ? notRetired(reopen()) : create();
             try {
@@ -111,6 +114,10 @@ public final class DataHome {
                     + "' is empty (expected: --found for the first nodes of a cluster,"
                     + " --peer HOST:PORT to join one, or the"
                     + " directory that this node had before)");
+        }
+        if (Files.exists(files.unfinishedBackup())) {
+            throw DiskException.refused("data: '" + files.unfinishedBackup() + "' exists without a store, and a node"
+                    + " would delete it (expected: an empty directory): move it away, or use another directory");
         }
         Files.createDirectories(config.data());
         // Noted before the store exists: after a crash in between, the node must not believe that it has all data.

@@ -133,7 +133,7 @@ public final class Trees {
     }
 
     /** The names in a directory that are not among the known ones, sorted. */
-    static List<String> others(Path dir, Set<String> known) throws IOException {
+    public static List<String> others(Path dir, Set<String> known) throws IOException {
         try (Stream<Path> entries = Files.list(dir)) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> !known.contains(name))

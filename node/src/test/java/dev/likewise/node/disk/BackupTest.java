@@ -458,6 +458,16 @@ class BackupTest {
         assertThat(refusal).hasMessageContaining(why);
     }
 
+    @Test
+    void aDirectoryWithoutAStoreKeepsItsOwnBackupNew() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Path foreign = Files.createDirectories(data("us").resolve("backup.new/photos"));
+
+            assertThatThrownBy(() -> cluster.found("us")).hasMessageContaining("backup.new' exists without a store");
+            assertThat(foreign).exists();
+        }
+    }
+
     /** The files that a backup of a killed node has linked would keep their room for ever. */
     @Test
     void whatABackupOfAKilledNodeLeftGoesWithTheNextStart() throws Exception {

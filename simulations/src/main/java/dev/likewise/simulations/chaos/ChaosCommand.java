@@ -12,6 +12,7 @@ import dev.likewise.simulations.chaos.check.Recorder;
 import dev.likewise.simulations.chaos.check.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -145,7 +146,12 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (check != null) {
             Path history = Files.isDirectory(check) ? check.resolve(HISTORY) : check;
-            return judge(history, history.resolveSibling(REPORT)) ? 0 : 1;
+            Path page = history.resolveSibling(REPORT);
+            if (Files.exists(page)
+                    && !Files.readString(page, StandardCharsets.ISO_8859_1).contains(ReportPage.TITLE)) {
+                throw wrong("--check would overwrite " + page + ", which is not a chaos report: move it away");
+            }
+            return judge(history, page) ? 0 : 1;
         }
         requireWithin("--seconds", seconds, SECONDS_MAX);
         requireWithin("--rate", rate, RATE_MAX);

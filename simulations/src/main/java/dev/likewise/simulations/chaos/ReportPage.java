@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 
 /** The HTML report of a run: the verdicts, and charts of faults, tap rates, latencies and each node's counts. */
 final class ReportPage {
+    /** Identifies a page that an earlier run wrote. */
+    static final String TITLE = "<title>Likewise chaos: ";
+
     private static final int ROW_TALL = 22;
     private static final int CHART_TALL = 150;
 
@@ -57,7 +60,7 @@ final class ReportPage {
                 .findFirst()
                 .orElse("");
         return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
-                + "<meta name=\"viewport\" content=\"width=device-width\"><title>Likewise chaos: "
+                + "<meta name=\"viewport\" content=\"width=device-width\">" + TITLE
                 + (good ? "good" : "broken") + "</title><style>" + STYLE + "</style></head><body>\n"
                 + "<h1 class=\"" + (good ? "good" : "bad") + "\">"
                 + (good ? "Every promise was kept" : "A promise was broken") + "</h1>\n"

@@ -171,6 +171,15 @@ class ChaosCommandTest {
     }
 
     @Test
+    void checkDoesNotOverwriteAnotherReport() throws IOException {
+        Path foreign = Files.writeString(directory.resolve("report.html"), "mine");
+
+        assertThat(run("--check", directory.toString())).isEqualTo(2);
+        assertThat(printed.toString()).contains("is not a chaos report");
+        assertThat(foreign).hasContent("mine");
+    }
+
+    @Test
     void aDirectoryWithSomethingInItIsLeftAlone() throws IOException {
         Files.writeString(directory.resolve("mine"), "");
 

@@ -77,6 +77,12 @@
       <version>${postgresql.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Makes certificates for the tests of TLS clients. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes docs/man. -->
     <dependency>
       <groupId>info.picocli</groupId>

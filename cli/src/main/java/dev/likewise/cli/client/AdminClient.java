@@ -75,6 +75,17 @@ public final class AdminClient implements AutoCloseable {
                 .value();
     }
 
+    /** Asks the node who it is: {@code cluster prod, node us/us-1 at http://us-1:7080}, with its cell if it has one. */
+    public String describe() {
+        Answer<String> status = caller.send(
+                get("v1", "admin", "status"),
+                json -> ofNode(json).text("cluster")
+                        + json.optionalText("cell")
+                                .map(cell -> ", cell " + cell)
+                                .orElse(""));
+        return "cluster " + status.value() + ", node " + status.label() + " at " + url();
+    }
+
     /** @throws IsGateway if a gateway answers */
     public Answer<NodeStatus> status() {
         return caller.send(get("v1", "admin", "status"), json -> ofNode(json).as(NodeStatus.class));

@@ -8,7 +8,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ssl.SSLHandshakeException;
 
 /** Sends calls to one port of one node. The result is a value, or {@link Refused} or {@link Unreachable} is thrown. */
 final class Caller implements AutoCloseable {
@@ -98,9 +97,7 @@ final class Caller implements AutoCloseable {
             throw Unreachable.notLikewise(url(), option, e);
         } catch (IOException e) {
             trace.accept(call + " at " + url() + ": " + e.getMessage());
-            throw e instanceof SSLHandshakeException
-                    ? Unreachable.untrusted(url(), option, e)
-                    : Unreachable.of(url(), option, assumed, e);
+            throw Unreachable.of(url(), option, assumed, e);
         }
     }
 

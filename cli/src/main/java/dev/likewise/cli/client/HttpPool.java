@@ -118,7 +118,7 @@ public final class HttpPool implements AutoCloseable {
         }
 
         private static Socket encrypted(Socket plain, Trust trust, String host, int port) throws IOException {
-            SSLSocket socket = (SSLSocket) trust.sockets().createSocket(plain, host, port, true);
+            SSLSocket socket = (SSLSocket) trust.context().getSocketFactory().createSocket(plain, host, port, true);
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             socket.setSSLParameters(parameters);

@@ -45,6 +45,11 @@ public final class NodeClient implements AutoCloseable {
         return caller.url();
     }
 
+    /** Asks the node who it is: {@code node us/us-1 at http://us-1:8080}. The public port does not name the cluster. */
+    public String describe() {
+        return "node " + regions().label() + " at " + url();
+    }
+
     /** Returns if the node answers. */
     public void ping() {
         caller.send(Who.ANONYMOUS.call("GET", "v1", "ping"));

@@ -82,7 +82,9 @@ public final class Refused extends Failure {
             case 404 -> "check what you ask for, and that this is the right port";
             case 409 -> "look at what is there now";
             case 410 -> "give another --url, or start again with an export";
-            case 429, 503 -> "try again in a moment, or give another --url";
+            case 429, 503 -> "try again in a moment, or give another " + option;
+            case 301, 302, 307, 308 -> "commands do not follow redirects, so give the final address with " + option;
+            case 502, 504 -> "a proxy or load balancer at this address does not reach a node: check its backends";
             default -> status >= 500 ? "look into the log of " + url.getAuthority() : "correct what it names";
         };
     }

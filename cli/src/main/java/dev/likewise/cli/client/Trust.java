@@ -9,21 +9,27 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.util.Collection;
-import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
-/** Which certificates to trust. Safe for all threads. */
+/** The certificate authorities that TLS clients trust. Safe for all threads. */
 public final class Trust {
-    /** The certificates that Java trusts. They are slow to load, so only the first HTTPS connection loads them. */
-    public static final Trust USUAL = new Trust(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+    /** The authorities that Java trusts. They are slow to load, so only the first TLS connection loads them. */
+    public static final Trust USUAL = new Trust(List.of());
 
-    private final Supplier<SSLSocketFactory> sockets;
+    /** Empty for Java's. */
+    private final List<Certificate> authorities;
 
-    private Trust(Supplier<SSLSocketFactory> sockets) {
-        this.sockets = sockets;
+    private SSLContext context;
+
+    private Trust(List<Certificate> authorities) {
+        this.authorities = authorities;
     }
 
     /**
@@ -35,33 +41,79 @@ public final class Trust {
      */
     public static Trust in(Path file) throws IOException, CertificateException {
         try (InputStream pem = Files.newInputStream(file)) {
-            Collection<? extends Certificate> signers =
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem);
-            if (signers.isEmpty()) {
+            List<Certificate> authorities =
+                    List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(pem));
+            if (authorities.isEmpty()) {
                 throw new CertificateException("none in it");
             }
-            return new Trust(contextOf(signers)::getSocketFactory);
+            return new Trust(authorities);
         }
     }
 
-    private static SSLContext contextOf(Collection<? extends Certificate> signers) {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate signer : signers) {
-                store.setCertificateEntry("signer-" + store.size(), signer);
+    /**
+     * These authorities and Java's, for servers other than nodes. One {@code --ca-file} serves all connections of a
+     * command, and a private CA for the nodes must not lock out a public service such as Amazon S3.
+     */
+    public Trust withPublicAuthorities() {
+        if (authorities.isEmpty()) {
+            return this;
+        }
+        List<Certificate> all = new ArrayList<>(authorities);
+        for (TrustManager manager : USUAL.managers()) {
+            if (manager instanceof X509TrustManager x509) {
+                all.addAll(List.of(x509.getAcceptedIssuers()));
             }
-            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            managers.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, managers.getTrustManagers(), null);
-            return context;
+        }
+        return new Trust(all);
+    }
+
+    /** For clients that take trust managers. */
+    public TrustManager[] managers() {
+        try {
+            KeyStore store = null;
+            if (!authorities.isEmpty()) {
+                store = KeyStore.getInstance(KeyStore.getDefaultType());
+                store.load(null, null);
+                for (Certificate authority : authorities) {
+                    store.setCertificateEntry("authority-" + store.size(), authority);
+                }
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return factory.getTrustManagers();
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("Java lacks its default key store or TLS", e);
+            throw new IllegalStateException("Java cannot load its trust store", e);
         }
     }
 
-    SSLSocketFactory sockets() {
-        return sockets.get();
+    /** For clients that take a context. */
+    public synchronized SSLContext context() {
+        try {
+            if (authorities.isEmpty()) {
+                return SSLContext.getDefault();
+            }
+            if (context == null) {
+                context = SSLContext.getInstance("TLS");
+                context.init(null, managers(), null);
+            }
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Java lacks TLS", e);
+        }
+    }
+
+    /** For clients that take PEM; empty if the authorities are Java's. */
+    public Optional<String> pem() {
+        StringBuilder pem = new StringBuilder();
+        try {
+            for (Certificate authority : authorities) {
+                pem.append("-----BEGIN CERTIFICATE-----\n")
+                        .append(Base64.getMimeEncoder().encodeToString(authority.getEncoded()))
+                        .append("\n-----END CERTIFICATE-----\n");
+            }
+        } catch (CertificateException e) {
+            throw new IllegalStateException("a certificate that was decoded cannot be encoded", e);
+        }
+        return authorities.isEmpty() ? Optional.empty() : Optional.of(pem.toString());
     }
 }

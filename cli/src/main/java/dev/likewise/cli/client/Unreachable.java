@@ -2,11 +2,11 @@ package dev.likewise.cli.client;
 
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.net.ConnectionFailure;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -27,30 +27,13 @@ public final class Unreachable extends Failure {
 
     /** @param assumed whether the URL is the default, not given by the user */
     static Unreachable of(URI url, String option, boolean assumed, IOException cause) {
-        String reason = reason(cause);
+        ConnectionFailure failure = ConnectionFailure.of(cause);
+        String remedy = failure.kind() == ConnectionFailure.Kind.REFUSED
+                ? (assumed ? "start a node with 'likewise dev'" : "see that a node runs there")
+                        + ", or say where one is with " + option
+                : failure.kind().remedy();
         return new Unreachable(
-                "could not reach " + url + " (" + reason + ")",
-                reason,
-                (assumed ? "start a node with 'likewise dev'" : "see that a node runs there")
-                        + ", or say where one is with " + option,
-                cause);
-    }
-
-    static Unreachable untrusted(URI url, String option, IOException cause) {
-        return new Unreachable(
-                url + " shows a certificate that is not trusted, or not for this host (" + innermost(cause) + ")",
-                "shows a certificate that is not trusted",
-                "give its CA certificate with --ca-file, or check " + option,
-                cause);
-    }
-
-    /** The innermost cause says what is wrong; the others only say which part of Java noticed it. */
-    private static String innermost(Throwable cause) {
-        Throwable at = cause;
-        while (at.getCause() != null) {
-            at = at.getCause();
-        }
-        return at.getMessage();
+                "could not reach " + url + " (" + failure.reason() + ")", failure.reason(), remedy, cause);
     }
 
     static Unreachable notLikewise(URI url, String option, Throwable cause) {
@@ -91,11 +74,6 @@ public final class Unreachable extends Failure {
     /** Why, in a few words. */
     public String reason() {
         return reason;
-    }
-
-    private static String reason(IOException e) {
-        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-        return message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.local.DoctorCommand.Finding;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Text;
+import dev.likewise.node.net.ConnectionFailure;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -194,8 +195,11 @@ final class MachineChecks {
             return clockOffset(
                     check, before, clock.instant(), answer.header("Date").orElse(""));
         } catch (IOException e) {
+            ConnectionFailure failure = ConnectionFailure.of(e);
             return Finding.wrong(
-                    check, "could not reach " + url + " (" + e.getMessage() + ")", "see that a node runs there");
+                    check,
+                    "could not reach " + url + " (" + failure.reason() + ")",
+                    failure.kind().remedy());
         }
     }
 

@@ -1,126 +1,114 @@
 package dev.likewise.cli.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
+import dev.likewise.cli.CommandRun;
+import dev.likewise.cli.TlsServer;
+import dev.likewise.cli.TlsServer.Certificate;
 import dev.likewise.testkit.Slow;
-import java.io.InputStream;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLHandshakeException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes with certificates that nobody knows but their owners. */
+/** Nodes with certificates from a private CA, and the errors that a command reports about a connection. */
 @Slow
 class TrustTest {
-    private static final String PASSWORD = "password";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final HttpCall CALL = new HttpCall("GET", "/");
-
     @TempDir
     Path dir;
 
-    private HttpsServer server;
-
-    @BeforeEach
-    void serve() throws Exception {
-        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(certified("node")));
-        server.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-    }
-
-    /** Makes a certificate for loopback, NAME.pem, and a context with it. */
-    private SSLContext certified(String name) throws Exception {
-        Path store = dir.resolve(name + ".p12");
-        keytool(
-                "-genkeypair",
-                "-keystore",
-                store.toString(),
-                "-alias",
-                name,
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "SAN=IP:127.0.0.1",
-                "-storepass",
-                PASSWORD);
-        keytool(
-                "-exportcert",
-                "-rfc",
-                "-keystore",
-                store.toString(),
-                "-alias",
-                name,
-                "-storepass",
-                PASSWORD,
-                "-file",
-                dir.resolve(name + ".pem").toString());
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(store)) {
-            keys.load(in, PASSWORD.toCharArray());
-        }
-        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        managers.init(keys, PASSWORD.toCharArray());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(managers.getKeyManagers(), null, null);
-        return context;
-    }
-
-    private static void keytool(String... arguments) throws Exception {
-        Path tool = Path.of(System.getProperty("java.home"), "bin", "keytool");
-        List<String> command = new ArrayList<>(List.of(tool.toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-    }
-
-    private int statusWith(Trust trust) throws Exception {
-        URI url = URI.create("https://127.0.0.1:" + server.getAddress().getPort());
-        try (HttpPool pool = new HttpPool(url, trust)) {
-            return pool.send(CALL, TIMEOUT).status();
+    private static int status(TlsServer server, Trust trust) throws IOException {
+        try (HttpPool pool = new HttpPool(server.url(), trust)) {
+            return pool.send(new HttpCall("GET", "/"), Duration.ofSeconds(20)).status();
         }
     }
 
     @Test
-    void whatTheFileHoldsIsBelievedAndNothingElse() throws Exception {
-        certified("other");
-        assertThat(statusWith(Trust.in(dir.resolve("node.pem")))).isEqualTo(204);
-        assertThatThrownBy(() -> statusWith(Trust.in(dir.resolve("other.pem"))))
-                .isInstanceOf(SSLHandshakeException.class);
-        assertThatThrownBy(() -> statusWith(Trust.USUAL)).isInstanceOf(SSLHandshakeException.class);
-        Path both = Files.writeString(
-                dir.resolve("both.pem"),
-                Files.readString(dir.resolve("other.pem")) + Files.readString(dir.resolve("node.pem")));
-        assertThat(statusWith(Trust.in(both))).isEqualTo(204);
+    void onlyTheAuthoritiesInTheFileAreTrusted() throws Exception {
+        try (TlsServer node = new TlsServer(dir, Certificate.VALID);
+                TlsServer other = new TlsServer(dir, Certificate.VALID)) {
+            Path both = Files.writeString(
+                    dir.resolve("both.pem"), Files.readString(other.caFile()) + Files.readString(node.caFile()));
+
+            assertThat(status(node, Trust.in(node.caFile()))).isEqualTo(204);
+            assertThat(status(node, Trust.in(both))).isEqualTo(204);
+            assertThatThrownBy(() -> status(node, Trust.in(other.caFile()))).isInstanceOf(SSLHandshakeException.class);
+            assertThatThrownBy(() -> status(node, Trust.USUAL)).isInstanceOf(SSLHandshakeException.class);
+        }
+    }
+
+    @Test
+    void otherServersAreAlsoTrustedWithAPublicAuthority() throws Exception {
+        try (TlsServer node = new TlsServer(dir, Certificate.VALID)) {
+            Trust own = Trust.in(node.caFile());
+
+            assertThat(issuers(own.withPublicAuthorities()))
+                    .containsAll(issuers(Trust.USUAL))
+                    .containsAll(issuers(own));
+            assertThat(issuers(own)).hasSize(1);
+        }
+    }
+
+    private static List<X509Certificate> issuers(Trust trust) {
+        return List.of(((X509TrustManager) trust.managers()[0]).getAcceptedIssuers());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "VALID, false, is not trusted): give the certificate of its CA with --ca-file",
+        "EXPIRED, true, has expired): renew the certificate",
+        "FOR_ANOTHER_HOST, true, is for another host name): use a host name that the certificate lists"
+    })
+    void aRejectedCertificateIsReportedWithItsCause(Certificate kind, boolean trusted, String cause) throws Exception {
+        try (TlsServer node = new TlsServer(dir, kind)) {
+            CommandRun run = CommandRun.with(
+                    trusted ? Map.of("LIKEWISE_CA_FILE", node.caFile().toString()) : Map.of(),
+                    "peers",
+                    "--admin",
+                    node.url().toString());
+
+            assertThat(run.err()).contains("could not reach " + node.url() + " (its TLS certificate " + cause);
+        }
+    }
+
+    @Test
+    void aHandshakeThatTimesOutIsNotBlamedOnTheCertificate() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run = CommandRun.of(
+                    "peers", "--admin", "https://127.0.0.1:" + silent.getLocalPort(), "--timeout", "100ms");
+
+            assertThat(run.err()).contains("(timed out): check the address").doesNotContain("certificate");
+        }
+    }
+
+    @Test
+    void aPortWithoutTlsIsReportedAsSuch() throws IOException {
+        try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(
+                    () -> CommandRun.of("peers", "--admin", "https://127.0.0.1:" + plain.getLocalPort()));
+            try (Socket socket = plain.accept()) {
+                socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
+
+                assertThat(run.join().err()).contains("(it does not use TLS on this port)");
+            }
+        }
     }
 
     @Test

@@ -1,0 +1,79 @@
+package dev.likewise.cli.client;
+
+import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.net.ConnectionFailure;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The forward proxy that the environment selects for a server other than a node. It follows the common convention:
+ * {@code https_proxy} or {@code http_proxy} by the server's scheme, unless {@code no_proxy} lists the host or one of
+ * its domains. Lower-case names win over upper-case ones. Loopback addresses never use a proxy.
+ *
+ * @param credentials {@code user:password} from the proxy's URL
+ */
+public record HttpProxy(String host, int port, Optional<String> credentials) {
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
+
+    /**
+     * Empty for a direct connection.
+     *
+     * @throws Failure if the variable is malformed; the message does not show its value, which may hold a password
+     */
+    public static Optional<HttpProxy> forServer(URI server, Map<String, String> environment) {
+        String name = server.getScheme() + "_proxy";
+        String value = variable(name, environment);
+        if (value.isEmpty() || isExempt(server.getHost().toLowerCase(Locale.ROOT), environment)) {
+            return Optional.empty();
+        }
+        try {
+            URI url = new URI(value.contains("://") ? value : "http://" + value);
+            if ("http".equals(url.getScheme()) && url.getHost() != null) {
+                int port = url.getPort() < 0 ? 80 : url.getPort();
+                return Optional.of(new HttpProxy(url.getHost(), port, Optional.ofNullable(url.getUserInfo())));
+            }
+        } catch (URISyntaxException e) {
+            // The message below says what is expected.
+        }
+        throw Failure.usage(
+                name.toUpperCase(Locale.ROOT) + ": not usable (expected: http://[USER:PASSWORD@]HOST:PORT)");
+    }
+
+    private static boolean isExempt(String host, Map<String, String> environment) {
+        return LOOPBACK.matcher(host).matches()
+                || Stream.of(variable("no_proxy", environment)
+                                .toLowerCase(Locale.ROOT)
+                                .split("[,\\s]+"))
+                        .map(entry -> entry.replaceFirst("^\\*?\\.", ""))
+                        .anyMatch(entry -> entry.equals("*") || host.equals(entry) || host.endsWith("." + entry));
+    }
+
+    private static String variable(String name, Map<String, String> environment) {
+        return environment
+                .getOrDefault(name, environment.getOrDefault(name.toUpperCase(Locale.ROOT), ""))
+                .trim();
+    }
+
+    /** Explains a failed connection to a server. With a proxy, only the proxy is resolved and dialled from here. */
+    public static String explain(Throwable cause, String server, Optional<HttpProxy> proxy) {
+        ConnectionFailure failure = ConnectionFailure.of(cause);
+        if (proxy.isEmpty()) {
+            return failure.sentence(server);
+        }
+        return switch (failure.kind()) {
+            case DNS, REFUSED -> failure.sentence("the proxy " + proxy.get());
+            default -> failure.sentence(server + " through the proxy " + proxy.get());
+        };
+    }
+
+    /** Without the credentials. */
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.likewise.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.URI;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HttpProxyTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://app.example/hook | ''                    | secure:3128",
+                "http://app.example/hook  | ''                    | plain:80",
+                "https://app.example      | other.example,.example | direct",
+                "https://app.example      | APP.example           | direct",
+                "https://myapp.example    | app.example           | secure:3128",
+                "https://app.example      | *                     | direct",
+                "http://127.0.0.1:3001    | ''                    | direct",
+                "http://localhost:3001    | ''                    | direct"
+            })
+    void theSchemeAndNoProxySelectTheProxy(URI server, String exempt, String expected) {
+        Map<String, String> environment =
+                Map.of("HTTPS_PROXY", "http://ann:secret@secure:3128", "http_proxy", "plain", "NO_PROXY", exempt);
+
+        assertThat(HttpProxy.forServer(server, environment)
+                        .map(HttpProxy::toString)
+                        .orElse("direct"))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void anUnusableProxyIsRefusedWithoutShowingItsPassword() {
+        assertThatThrownBy(() -> HttpProxy.forServer(
+                        URI.create("https://app.example"), Map.of("https_proxy", "socks5://ann:secret@proxy:1080")))
+                .hasMessageStartingWith("HTTPS_PROXY: not usable")
+                .hasMessageNotContaining("secret");
+    }
+}

@@ -8,6 +8,7 @@ import dev.likewise.node.config.EditDistance;
 import dev.likewise.node.disk.DiskException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +31,13 @@ public final class ErrorReport {
     private static final Pattern MISSING = Pattern.compile("Missing required (?:option|parameter)s?: (.*)");
     private static final Pattern QUOTES = Pattern.compile("['\\[\\]]");
     private static final Pattern TWICE = Pattern.compile("option '([^']*)'.*");
+
+    /** The option that has the same purpose on the other port. */
+    private static final Map<String, String> COUNTERPARTS = Map.of(
+            "--url", "--admin",
+            "--admin", "--url",
+            "--token-file", "--admin-token-file",
+            "--admin-token-file", "--token-file");
 
     private final Shell shell;
 
@@ -134,7 +142,13 @@ public final class ErrorReport {
             Stream<String> options =
                     line.getCommandSpec().options().stream().flatMap(option -> Stream.of(option.names()));
             String name = word.replaceFirst("=.*", "");
-            return line.getCommandName() + " has no option '" + name + "'" + guess(name, options);
+            String missing = line.getCommandName() + " has no option '" + name + "'";
+            String counterpart = COUNTERPARTS.get(name);
+            if (counterpart != null && line.getCommandSpec().findOption(counterpart) != null) {
+                return missing + ": it uses the " + (counterpart.startsWith("--admin") ? "admin" : "public")
+                        + " port, so give " + counterpart;
+            }
+            return missing + guess(name, options);
         }
         if (line.getParent() == null) {
             return "no command '" + word + "'" + guess(word, line.getSubcommands().keySet().stream());

@@ -10,6 +10,7 @@ import dev.likewise.cli.command.CommentsCommand;
 import dev.likewise.cli.command.CompareCommand;
 import dev.likewise.cli.command.CompletionCommand;
 import dev.likewise.cli.command.CountCommand;
+import dev.likewise.cli.command.DurationConverter;
 import dev.likewise.cli.command.EraseCommand;
 import dev.likewise.cli.command.ExplainCommand;
 import dev.likewise.cli.command.ExportCommand;
@@ -50,7 +51,7 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.ParseResult;
 
 /** {@code likewise} without a command. */
 @Command(
@@ -72,9 +73,6 @@ import picocli.CommandLine.Spec;
 final class Likewise extends BaseCommand {
     /** A system property that the launcher sets in a checkout. */
     static final String LAUNCHED = "likewise.launcher";
-
-    @Spec
-    CommandSpec spec;
 
     @Option(
             names = {"-V", "--version"},
@@ -141,15 +139,33 @@ final class Likewise extends BaseCommand {
         boolean colour = shell.outIsTerminal() && !shell.colourIsForbidden();
         return line.setOut(shell.out())
                 .setErr(shell.err())
-                .registerConverter(Duration.class, text -> duration(text, "s"))
+                .registerConverter(Duration.class, new DurationConverter())
                 .setColorScheme(CommandLine.Help.defaultColorScheme(
                         colour ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
                 // Else the comment "@ann" would publish the file "ann".
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(100)
                 .setUsageHelpAutoWidth(false)
+                .setExecutionStrategy(Likewise::execute)
                 .setParameterExceptionHandler(new ErrorReport(shell)::wrongUse)
                 .setExecutionExceptionHandler(new ErrorReport(shell)::failed);
+    }
+
+    /** Only the last command of a line runs, so it would not see an option that the parser gave to one before it. */
+    private static int execute(ParseResult parsed) {
+        Integer help = CommandLine.executeHelpRequest(parsed);
+        if (help != null) {
+            return help;
+        }
+        for (ParseResult outer = parsed; outer.hasSubcommand(); outer = outer.subcommand()) {
+            if (!outer.matchedOptions().isEmpty()) {
+                CommandSpec inner = outer.subcommand().commandSpec();
+                throw new ParameterException(
+                        inner.commandLine(),
+                        outer.matchedOptions().get(0).longestName() + " must come after '" + inner.name() + "'");
+            }
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     @Override

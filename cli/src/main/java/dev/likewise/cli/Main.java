@@ -4,6 +4,8 @@ import dev.likewise.cli.shell.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /** The entry of the executable jar. */
 public final class Main {
@@ -31,7 +33,8 @@ public final class Main {
         }
         int exitCode;
         try {
-            exitCode = Likewise.commandLine(shell).execute(globalsLast(arguments));
+            CommandLine line = Likewise.commandLine(shell);
+            exitCode = line.execute(globalsLast(line, arguments));
         } catch (OutOfMemoryError | StackOverflowError e) {
             exitCode = errors.exhausted(e);
         }
@@ -44,29 +47,35 @@ public final class Main {
     }
 
     /**
-     * Moves options that all commands have from before the command to behind it, as picocli expects them there. Also
-     * turns {@code help like} into {@code like --help}.
+     * Moves common options from before a command or subcommand to behind it, where picocli expects them. Also turns
+     * {@code help like} into {@code like --help}.
      */
-    static String[] globalsLast(String... arguments) {
+    static String[] globalsLast(CommandLine root, String... arguments) {
         List<String> rest = new ArrayList<>(List.of(arguments));
+        List<String> path = new ArrayList<>();
         List<String> globals = new ArrayList<>();
-        while (!rest.isEmpty()) {
+        CommandLine command = root;
+        while (!rest.isEmpty() && !command.getSubcommands().isEmpty()) {
             String first = rest.get(0);
-            String name = first.replaceFirst("=.*", "");
-            boolean alone = GLOBAL_FLAGS.contains(first) || (GLOBALS_WITH_VALUE.contains(name) && !first.equals(name));
-            if (!alone && (!GLOBALS_WITH_VALUE.contains(name) || rest.size() == 1)) {
+            if (command.getSubcommands().containsKey(first)) {
+                command = command.getSubcommands().get(first);
+                path.add(rest.remove(0));
+            } else if (first.equals("help") && path.isEmpty()) {
+                rest.remove(0);
+                globals.add("--help");
+            } else if (GLOBALS_WITH_VALUE.contains(first) && rest.size() > 1) {
+                globals.add(rest.remove(0));
+                globals.add(rest.remove(0));
+            } else if (GLOBAL_FLAGS.contains(first) || GLOBALS_WITH_VALUE.contains(first.replaceFirst("=.*", ""))) {
+                globals.add(rest.remove(0));
+            } else {
+                if (!first.startsWith("-")) {
+                    // A mistyped command goes first, so that the error is about it and not about its options.
+                    path.add(rest.remove(0));
+                }
                 break;
             }
-            globals.add(rest.remove(0));
-            if (!alone) {
-                globals.add(rest.remove(0));
-            }
         }
-        if (!rest.isEmpty() && rest.get(0).equals("help")) {
-            rest.remove(0);
-            globals.add("--help");
-        }
-        rest.addAll(Math.min(1, rest.size()), globals);
-        return rest.toArray(String[]::new);
+        return Stream.of(path, globals, rest).flatMap(List::stream).toArray(String[]::new);
     }
 }

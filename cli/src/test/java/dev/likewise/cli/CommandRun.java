@@ -61,7 +61,11 @@ public final class CommandRun {
 
     /** With real nodes, which need real moments between looks; only pauses for the reader are skipped. */
     public static CommandRun withNodes(String... arguments) {
-        return new CommandRun(Map.of(), false, new ShortPauses(), arguments);
+        return withNodes(Map.of(), arguments);
+    }
+
+    public static CommandRun withNodes(Map<String, String> environment, String... arguments) {
+        return new CommandRun(environment, false, new ShortPauses(), arguments);
     }
 
     public int exitCode() {

@@ -131,7 +131,9 @@ class HelpTest {
                 "like p1 --user a --user b|--user: given more than once (expected: once)",
                 "replay f.csv --seed x|--seed: 'x' (expected: a whole number)",
                 "link eu --loss much|--loss: 'much' (expected: a number)",
-                "link eu --delay slow|--delay: 'slow' (expected: a time like 500ms, 10s, 2m)",
+                "link eu --delay slow|--delay: 'slow' (expected: a duration such as 500ms, 10s, 2m, 1h or 7d)",
+                "count p --timeout 30|--timeout: '30' (expected: a duration such as 500ms, 10s, 2m, 1h or 7d)",
+                "count p --timeout 999999999d|--timeout: '999999999d' (expected: at most 36500d)",
                 "dev --port high|--port: 'high' (expected: a whole number)"
             })
     void wrongUseIsSaidInPlainWords(String line, String sentence) {
@@ -156,7 +158,7 @@ class HelpTest {
     @Test
     void aTimeThatIsNoneIsExplained() {
         assertThat(CommandRun.of("count", "p1", "--timeout", "soon").err())
-                .contains("'soon' (expected: a time like 500ms, 10s, 2m)")
+                .contains("'soon' (expected: a duration such as 500ms, 10s, 2m, 1h or 7d)")
                 .hasLineCount(1);
     }
 
@@ -183,7 +185,7 @@ class HelpTest {
                 .contains("Commands:");
     }
 
-    private static CommandLine commandLine() {
+    static CommandLine commandLine() {
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         return Likewise.commandLine(
                 new Shell(nowhere, nowhere, Map.of(), false, false, new SkippingTime(), new TestStop()));
@@ -191,11 +193,13 @@ class HelpTest {
 
     @Test
     void globalOptionsMayStandBeforeTheCommand() {
-        assertThat(List.of(Main.globalsLast("--json", "--url", "http://a", "--timeout=3s", "count", "p1")))
+        CommandLine line = commandLine();
+
+        assertThat(List.of(Main.globalsLast(line, "--json", "--url", "http://a", "--timeout=3s", "count", "p1")))
                 .containsExactly("count", "--json", "--url", "http://a", "--timeout=3s", "p1");
-        assertThat(Main.globalsLast("count", "--json")).containsExactly("count", "--json");
-        assertThat(Main.globalsLast("--help")).containsExactly("--help");
-        assertThat(Main.globalsLast("--url")).containsExactly("--url");
-        assertThat(Main.globalsLast()).isEmpty();
+        assertThat(Main.globalsLast(line, "count", "--json")).containsExactly("count", "--json");
+        assertThat(Main.globalsLast(line, "--help")).containsExactly("--help");
+        assertThat(Main.globalsLast(line, "--url")).containsExactly("--url");
+        assertThat(Main.globalsLast(line)).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package dev.likewise.cli.command;
 
 import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.Answer;
+import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +61,9 @@ public final class AuditCommand extends ClientCommand {
     @Mixin
     ReceiptAudit receipts;
 
+    @Mixin
+    AdminOptions admins;
+
     public AuditCommand(Shell shell) {
         super(shell);
     }
@@ -69,15 +74,18 @@ public final class AuditCommand extends ClientCommand {
             if (!posts.isEmpty()) {
                 throw Failure.usage("audit: give posts or receipts, not both");
             }
-            List<AdminClient> given = adminClients();
-            return receipts.run(given, cellsAround(given.get(0)), repair, timeoutOr(Duration.ofHours(2)), output);
+            List<AdminClient> given = admins.clients();
+            CellNodes cells = admins.cellsAround(given.get(0));
+            announce(Stream.concat(given.stream(), cells.parts().stream().map(CellNodes.Part::node)), output);
+            return receipts.run(given, cells, repair, timeoutOr(Duration.ofHours(2)), output);
         }
         List<String> names = checkPosts(posts);
         if (names.size() > Audits.POSTS_MAX) {
             throw Failure.usage("audit: " + names.size() + " posts (expected: at most " + Audits.POSTS_MAX
                     + "): name fewer, or none for everything");
         }
-        List<AdminClient> nodes = adminClients();
+        List<AdminClient> nodes = admins.clients();
+        announce(nodes.stream(), output);
         List<Answer<AuditReport>> audits = new ArrayList<>();
         nodes.forEach(node -> audits.add(node.startAudit(names, repair)));
         try {
@@ -88,6 +96,12 @@ public final class AuditCommand extends ClientCommand {
             }
         }
         return report(audits, output);
+    }
+
+    private void announce(Stream<AdminClient> nodes, Output output) {
+        if (repair) {
+            nodes.distinct().map(AdminClient::describe).forEach(output::target);
+        }
     }
 
     /** Asks for the reports until no audit runs. */

@@ -43,6 +43,9 @@ public final class BackupCommand extends ClientCommand {
     @Mixin
     Confirmation confirmation;
 
+    @Mixin
+    AdminOptions admins;
+
     public BackupCommand(Shell shell) {
         super(shell);
     }
@@ -53,7 +56,7 @@ public final class BackupCommand extends ClientCommand {
             throw Failure.usage("NAME: '" + Text.printable(name)
                     + "' (expected: a name without a path; backups are made in the node's own backup-dir)");
         }
-        AdminClient node = adminClient("backup asks one node");
+        AdminClient node = admins.onlyClient("backup asks one node");
         // This first call has a short timeout, so a node that is away is noticed soon. The backup itself has none.
         String replica = node.self();
         String below = backupDir(node);

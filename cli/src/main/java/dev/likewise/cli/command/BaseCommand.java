@@ -1,20 +1,20 @@
 package dev.likewise.cli.command;
 
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
-import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.Spec;
 
 /** A command, with the options that all commands have. An instance runs once. */
 public abstract class BaseCommand implements Callable<Integer> {
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)?");
-
     protected final Shell shell;
+
+    @Spec
+    protected CommandSpec spec;
 
     @Option(names = "--json", description = "Print only JSON on standard output.")
     private boolean json;
@@ -54,20 +54,23 @@ public abstract class BaseCommand implements Callable<Integer> {
     /** Runs the command and returns its {@link ExitCode}. */
     protected abstract int run(Output output);
 
-    /** Parses a time like {@code 500ms} or {@code 2h}. A number alone has the default unit. */
-    protected static Duration duration(String text, String defaultUnit) {
-        Matcher form = DURATION.matcher(text);
-        if (!form.matches()) {
-            throw new TypeConversionException("'" + text + "' (expected: a time like 500ms, 10s, 2m)");
+    /** Whether the command line contains an option. A default value or an environment variable does not count. */
+    protected final boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /**
+     * Rejects options that only some modes of this command use.
+     *
+     * @param used whether the selected mode uses the options
+     * @param otherwise completes "--option has no effect", for example {@code without --watch}
+     * @throws Failure if one of the options is given but not used
+     */
+    protected final void rejectUnless(boolean used, String otherwise, String... options) {
+        for (String option : options) {
+            if (!used && isGiven(option)) {
+                throw Failure.usage(option + " has no effect " + otherwise + ": leave it out");
+            }
         }
-        long n = Long.parseLong(form.group(1));
-        String unit = form.group(2) == null ? defaultUnit : form.group(2);
-        return switch (unit) {
-            case "ms" -> Duration.ofMillis(n);
-            case "m" -> Duration.ofMinutes(n);
-            case "h" -> Duration.ofHours(n);
-            case "d" -> Duration.ofDays(n);
-            default -> Duration.ofSeconds(n);
-        };
     }
 }

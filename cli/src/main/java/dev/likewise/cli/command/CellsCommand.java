@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise cells}. */
@@ -22,6 +23,9 @@ import picocli.CommandLine.Parameters;
         description = "Shows which cell has which users, and where its nodes are, as one node knows it.",
         footer = {"", "Examples:", "  likewise cells --admin a-eu:7080", "  likewise cells --json --admin a-eu:7080"})
 public final class CellsCommand extends ClientCommand {
+    @Mixin
+    AdminOptions admins;
+
     private CellsCommand(Shell shell) {
         super(shell);
     }
@@ -37,7 +41,7 @@ public final class CellsCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        AdminClient node = adminClient("cells asks one node");
+        AdminClient node = admins.onlyClient("cells asks one node");
         Optional<CellStatus> status = node.cells().map(answer -> answer.value());
         if (status.isPresent()) {
             print(status.get(), output);
@@ -84,17 +88,18 @@ public final class CellsCommand extends ClientCommand {
                 description = "The admin port of each node, as gateways reach it.")
         List<String> all;
 
+        @Mixin
+        AdminOptions admins;
+
         Urls(Shell shell) {
             super(shell);
         }
 
         @Override
         protected int run(Output output) {
-            print(
-                    adminClient("one node takes the change, and tells the others")
-                            .changeUrls(cell, all)
-                            .value(),
-                    output);
+            AdminClient node = admins.onlyClient("one node takes the change, and tells the others");
+            output.target(node.describe());
+            print(node.changeUrls(cell, all).value(), output);
             return ExitCode.OK;
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise changes}. */
@@ -59,6 +60,12 @@ public final class ChangesCommand extends ClientCommand {
             description = "How often to look for more with --follow (default: 500ms).")
     Duration every;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    TokenOption identity;
+
     private boolean isAway;
 
     public ChangesCommand(Shell shell) {
@@ -67,12 +74,13 @@ public final class ChangesCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        List<NodeClient> nodes = nodes();
+        rejectUnless(follow, "without --follow", "--every");
+        List<NodeClient> nodes = urls.nodes();
         if (nodes.size() > 1) {
             throw Failure.usage("--url: " + nodes.size() + " of them (expected: one)");
         }
         NodeClient node = nodes.get(0);
-        Who who = who();
+        Who who = identity.who();
         Optional<String> from = Optional.ofNullable(after);
         FeedPage page = node.lines(who, "changes", of, from);
         while (true) {

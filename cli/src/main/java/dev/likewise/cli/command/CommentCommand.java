@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -83,6 +84,12 @@ public final class CommentCommand extends ClientCommand {
     @Option(names = "--id", paramLabel = "ID", description = "The new comment's id, to repeat a command that failed.")
     String newId;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     private Who who;
     private Nearest nearest;
 
@@ -94,8 +101,8 @@ public final class CommentCommand extends ClientCommand {
     protected int run(Output output) {
         checkId("post", post);
         Map.Entry<String, String> action = action();
-        who = whoRequired();
-        nearest = nearest();
+        who = identity.whoRequired();
+        nearest = urls.nearest();
         String id = action.getValue();
         switch (action.getKey()) {
             case "--edit" -> edit(output, id);

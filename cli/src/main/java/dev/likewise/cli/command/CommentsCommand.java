@@ -46,6 +46,12 @@ public final class CommentsCommand extends ClientCommand {
     @Mixin
     CommentList list;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public CommentsCommand(Shell shell) {
         super(shell);
     }
@@ -61,8 +67,8 @@ public final class CommentsCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         checkId("post", post);
-        Who who = who();
-        Nearest nearest = nearest();
+        Who who = identity.who();
+        Nearest nearest = urls.nearest();
         if (parent == null) {
             String order = sort == null ? SORTS.get(0) : sort;
             if (!SORTS.contains(order)) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,6 +46,12 @@ public final class CompareCommand extends ClientCommand {
             description = "Wait up to this time for the nodes to agree.")
     Duration atMost;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public CompareCommand(Shell shell) {
         super(shell);
     }
@@ -52,11 +59,11 @@ public final class CompareCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
-        List<NodeClient> nodes = nodes();
+        List<NodeClient> nodes = urls.nodes();
         if (nodes.size() < 2) {
             throw Failure.usage("compare needs two nodes or more: give --url once for each");
         }
-        Who who = who();
+        Who who = identity.who();
         Polling polling = new Polling(shell.time(), atMost);
         Set<URI> seen = new HashSet<>();
         // A node that answered once may come back. A node that never answered is probably a wrong URL.

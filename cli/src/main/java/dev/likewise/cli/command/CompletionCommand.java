@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code likewise completion}. */
 @Command(
@@ -34,9 +32,6 @@ public final class CompletionCommand extends BaseCommand {
             (( $+functions[compdef] )) || compinit
             (( $+functions[complete] )) || bashcompinit
             """;
-
-    @Spec
-    CommandSpec spec;
 
     @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
     String name;

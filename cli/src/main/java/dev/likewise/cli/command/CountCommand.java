@@ -22,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise count}. */
@@ -45,6 +46,12 @@ public final class CountCommand extends ClientCommand {
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public CountCommand(Shell shell) {
         super(shell);
     }
@@ -52,8 +59,8 @@ public final class CountCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
-        Who who = who();
-        Nearest nearest = nearest();
+        Who who = identity.who();
+        Nearest nearest = urls.nearest();
         Answer<Map<String, Counted>> answer = nearest.call(node -> {
             Answer<Counts> counts = node.freshCounts(who, names, output.isJson() || !output.isQuiet());
             doubt(node, counts.value()).ifPresent(output::warning);
@@ -73,7 +80,9 @@ public final class CountCommand extends ClientCommand {
                                     + " the counts may be far too low"
                             : "this node has never heard of " + String.join(", ", unheard)
                                     + ", so likes may be missing; "
-                                    + retireHint(unheard.get(0), givenAdmin()));
+                                    + "if its disk is permanently lost, as after a node was replaced, run '"
+                                    + Shell.program() + " retire " + unheard.get(0)
+                                    + " --admin URL' with the admin port of any node");
         }
         return counts.behind().isEmpty() ? Optional.empty() : doubtIfAllAreBehind(counts.behind(), node);
     }

@@ -24,6 +24,9 @@ abstract class DivisionCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final String ONE_NODE = "one node takes the order, and tells the others";
 
+    @Mixin
+    AdminOptions admins;
+
     private String lastWords = "";
 
     DivisionCommand(Shell shell) {
@@ -120,7 +123,8 @@ abstract class DivisionCommand extends ClientCommand {
 
         @Override
         protected int run(Output output) {
-            AdminClient node = adminClient(ONE_NODE);
+            AdminClient node = admins.onlyClient(ONE_NODE);
+            output.target(node.describe());
             CellStatus cells = node.cells()
                     .orElseThrow(() -> Failure.usage(
                             "this cluster has no map of cells: start a gateway, and send all clients through it"))
@@ -174,7 +178,7 @@ abstract class DivisionCommand extends ClientCommand {
                 return Optional.of("it has no TLS, but --admin has");
             }
             try {
-                Optional<String> cell = adminClient(URI.create(url), false)
+                Optional<String> cell = admins.clientOf(URI.create(url))
                         .cells()
                         .map(answer -> answer.value().cell());
                 return cell.equals(Optional.of(into))
@@ -201,7 +205,8 @@ abstract class DivisionCommand extends ClientCommand {
 
         @Override
         protected int run(Output output) {
-            AdminClient node = adminClient(ONE_NODE);
+            AdminClient node = admins.onlyClient(ONE_NODE);
+            output.target(node.describe());
             // The answer to the order has no name if the division ends at once.
             String into = node.division().into();
             return watch(node, output, node.giveUp(), into, false);
@@ -220,7 +225,7 @@ abstract class DivisionCommand extends ClientCommand {
 
         @Override
         protected int run(Output output) {
-            Progress progress = adminClient("each node has its own view").division();
+            Progress progress = admins.onlyClient("each node has its own view").division();
             output.result(progress, words(progress));
             return ExitCode.OK;
         }

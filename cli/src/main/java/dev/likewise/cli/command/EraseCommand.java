@@ -38,6 +38,9 @@ public abstract class EraseCommand extends ClientCommand {
     @Mixin
     Confirmation confirmation;
 
+    @Mixin
+    AdminOptions admins;
+
     private EraseCommand(Shell shell) {
         super(shell);
     }
@@ -51,7 +54,8 @@ public abstract class EraseCommand extends ClientCommand {
     @Override
     protected final int run(Output output) {
         List<Erasure> erasures = erasures();
-        CellNodes cells = cellsAround(adminClient("one node takes the order, and tells the others"));
+        CellNodes cells = admins.cellsAround(admins.onlyClient("one node takes the order, and tells the others"));
+        cells.parts().forEach(part -> output.target(part.node().describe()));
         boolean dividing = cells.parts().stream().anyMatch(CellNodes.Part::dividing);
         Orders before = ask(cells, erasures, true);
         String what = things(before) + " of " + names(erasures);
@@ -194,8 +198,7 @@ public abstract class EraseCommand extends ClientCommand {
         } catch (CharacterCodingException e) {
             throw Failure.usage(option + ": " + file + " is not UTF-8: convert it, for instance with iconv", e);
         } catch (IOException e) {
-            throw Failure.usage(
-                    option + ": cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+            throw Failure.unreadable(option, file, e);
         }
     }
 
@@ -212,6 +215,10 @@ public abstract class EraseCommand extends ClientCommand {
                 "  likewise forget --post p1 --yes --admin http://127.0.0.1:7081"
             })
     public static final class Forget extends EraseCommand {
+        // Not UserOptions: LIKEWISE_USER names the operator, and must never select whom to erase.
+        @Option(names = "--user", paramLabel = "USER", description = "The user to forget.")
+        String user;
+
         @Option(names = "--post", paramLabel = "POST", description = "The post to forget; repeatable.")
         List<String> posts = new ArrayList<>();
 
@@ -219,7 +226,6 @@ public abstract class EraseCommand extends ClientCommand {
             super(shell);
         }
 
-        /** Ignores {@code LIKEWISE_USER}: that variable names the operator, not the user to forget. */
         @Override
         List<Erasure> erasures() {
             if ((user == null) == posts.isEmpty()) {
@@ -259,7 +265,8 @@ public abstract class EraseCommand extends ClientCommand {
         @Option(
                 names = "--receipts",
                 paramLabel = "FILE",
-                description = "Where to write the receipts (default: the users' file with .receipts added).")
+                description =
+                        "The file to which the receipts are added (default: the users' file with .receipts added).")
         Path receipts;
 
         public VoidUsers(Shell shell) {
@@ -268,9 +275,6 @@ public abstract class EraseCommand extends ClientCommand {
 
         @Override
         List<Erasure> erasures() {
-            if (user != null) {
-                throw Failure.usage("void reads its users from --users: use 'forget --user' for one user");
-            }
             List<String> lines = lines("--users", users);
             List<Erasure> all = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
@@ -288,7 +292,17 @@ public abstract class EraseCommand extends ClientCommand {
         String handOver(List<String> all, Output output) {
             Path file = receipts != null ? receipts : Path.of(users + ".receipts");
             try {
-                Files.write(file, all);
+                // The receipts of an earlier run are the only proof of those erasures, so they stay.
+                List<String> earlier = Files.exists(file) ? lines("--receipts", file) : List.of();
+                if (!earlier.stream()
+                        .allMatch(line ->
+                                line.isBlank() || Erasure.RECEIPT.matcher(line).matches())) {
+                    throw Failure.usage("nothing is removed: " + file
+                            + " exists and is not a file of receipts: give another --receipts");
+                }
+                Files.write(
+                        file,
+                        Stream.concat(earlier.stream(), all.stream()).distinct().toList());
             } catch (IOException e) {
                 throw Failure.usage(
                         "nothing is removed: cannot write " + file + " (" + Failure.fileReason(e)

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise explain}. */
@@ -42,6 +43,12 @@ public final class ExplainCommand extends ClientCommand {
     @Parameters(index = "1", paramLabel = "USER", description = "The user.")
     String member;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    TokenOption identity;
+
     public ExplainCommand(Shell shell) {
         super(shell);
     }
@@ -50,8 +57,8 @@ public final class ExplainCommand extends ClientCommand {
     protected int run(Output output) {
         checkId("post", post);
         checkId("user", member);
-        Who who = who();
-        List<NodeClient> nodes = nodes();
+        Who who = identity.who();
+        List<NodeClient> nodes = urls.nodes();
         Survey<Edge> survey = Survey.of(nodes, node -> node.edge(who, post, member));
         Answer.requireDistinct(survey.answers(), Answer::label);
         Registers registers = new Registers(

@@ -42,6 +42,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -93,6 +94,15 @@ public final class ExportCommand extends ClientCommand {
             description = "Where comments are kept until the last page is read. Default: Java's temporary directory.")
     Path scratch;
 
+    @Mixin
+    AdminOptions admins;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    TokenOption identity;
+
     private long lines;
     private long likes;
     private long baseCounts;
@@ -131,9 +141,9 @@ public final class ExportCommand extends ClientCommand {
 
     /** A gateway, or a node with all users. Both refuse to continue an export after a cell was split. */
     private Source publicPort() {
-        List<NodeClient> nodes = nodes();
+        List<NodeClient> nodes = urls.nodes();
         Nearest nearest = new Nearest(nodes);
-        Who who = who();
+        Who who = identity.who();
         return new Source(
                 nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(" or ")),
                 List.of((what, after) -> nearest.call(node -> node.lines(who, "export", what, after))),
@@ -142,7 +152,8 @@ public final class ExportCommand extends ClientCommand {
 
     /** One node of each cell. */
     private Source adminPorts(Output output) {
-        CellNodes cells = cellsAround(adminClient("one node has all likes, or knows the cells that have them"));
+        CellNodes cells =
+                admins.cellsAround(admins.onlyClient("one node has all likes, or knows the cells that have them"));
         if (of != null && cells.parts().size() > 1) {
             throw Failure.usage("--of needs one cursor for all cells, which only a gateway has: give its --url");
         }

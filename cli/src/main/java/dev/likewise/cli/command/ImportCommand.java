@@ -140,6 +140,9 @@ public final class ImportCommand extends ClientCommand {
     @Mixin
     ArchiveOptions archive = new ArchiveOptions();
 
+    @Mixin
+    AdminOptions admins;
+
     private int rejectedSeen;
 
     public ImportCommand(Shell shell) {
@@ -155,17 +158,19 @@ public final class ImportCommand extends ClientCommand {
         if (until != null && !archived) {
             throw Failure.usage("--until is only for an archive: give a directory, or s3://BUCKET/PREFIX");
         }
+        rejectUnless(input.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Path file = Path.of(input);
         // A named pipe has no useful time either.
         boolean copied = archived || input.equals("-") || (Files.exists(file) && !Files.isRegularFile(file));
         try {
             Dump.Options options = options(
                     copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant(), copied);
-            List<AdminClient> given = adminClients();
+            List<AdminClient> given = admins.clients();
             List<Answer<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             Answer.requireDistinct(statuses, Answer::label);
             List<String> names = Answer.labels(statuses);
-            List<CellNodes> nodes = given.stream().map(this::cellsAround).toList();
+            List<CellNodes> nodes = given.stream().map(admins::cellsAround).toList();
+            nodes.get(0).parts().forEach(part -> output.target(part.node().describe()));
             if (!copied) {
                 return move(open(file, options, output), options.dumpedMicros(), nodes, names, output);
             }
@@ -199,7 +204,11 @@ public final class ImportCommand extends ClientCommand {
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
             Instant last = new Rebuild(registers)
-                    .read(input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
+                    .read(
+                            archive.open(input, trust(), shell.environment()),
+                            limit,
+                            output::note,
+                            output.progressWanted() ? output::progress : text -> {});
             registers.writeTo(line -> out.append(ExportCommand.json(line)).append('\n'));
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));

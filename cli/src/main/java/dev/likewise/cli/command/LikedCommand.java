@@ -9,6 +9,7 @@ import dev.likewise.cli.shell.Table;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise liked}. */
@@ -20,6 +21,12 @@ public final class LikedCommand extends ClientCommand {
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public LikedCommand(Shell shell) {
         super(shell);
     }
@@ -27,8 +34,8 @@ public final class LikedCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
-        Who who = whoRequired();
-        Nearest nearest = nearest();
+        Who who = identity.whoRequired();
+        Nearest nearest = urls.nearest();
         Map<String, Boolean> liked =
                 nearest.call(node -> node.liked(who, names)).value();
         if (output.isJson()) {

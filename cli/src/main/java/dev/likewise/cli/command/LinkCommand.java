@@ -7,9 +7,10 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  likewise link eu --cut",
             "  likewise link eu --cut --one-way out --for 10s",
-            "  likewise link eu/eu-1 --delay 80 --loss 0.05 --admin http://127.0.0.1:7082",
+            "  likewise link eu/eu-1 --delay 80ms --loss 0.05 --admin http://127.0.0.1:7082",
             "  likewise link eu --heal"
         })
 public final class LinkCommand extends ClientCommand {
@@ -38,11 +39,7 @@ public final class LinkCommand extends ClientCommand {
     @Option(names = "--heal", description = "Remove all faults from the link.")
     boolean heal;
 
-    @Option(
-            names = "--delay",
-            paramLabel = "MS",
-            converter = MillisConverter.class,
-            description = "Delay each frame: milliseconds, or a time like 2s.")
+    @Option(names = "--delay", paramLabel = "TIME", description = "Delay each frame by this time, for example 80ms.")
     Duration delay;
 
     @Option(names = "--loss", paramLabel = "SHARE", description = "The share of frames that is dropped, 0 to 1.")
@@ -51,11 +48,11 @@ public final class LinkCommand extends ClientCommand {
     @Option(names = "--one-way", paramLabel = "in|out", description = "Affect only incoming or only outgoing frames.")
     String oneWay;
 
-    @Option(
-            names = "--for",
-            paramLabel = "TIME",
-            description = "Heal the link after this time; a number alone is seconds.")
+    @Option(names = "--for", paramLabel = "TIME", description = "Heal the link after this time.")
     Duration atMost;
+
+    @Mixin
+    AdminOptions admins;
 
     public LinkCommand(Shell shell) {
         super(shell);
@@ -65,7 +62,9 @@ public final class LinkCommand extends ClientCommand {
     protected int run(Output output) {
         check();
         Map<String, Object> fault = fault();
-        for (AdminClient node : adminClients()) {
+        List<AdminClient> nodes = admins.clients();
+        nodes.forEach(node -> output.target(node.describe()));
+        for (AdminClient node : nodes) {
             if (heal) {
                 node.healLink(peer);
             } else {
@@ -84,6 +83,7 @@ public final class LinkCommand extends ClientCommand {
         if (heal == fault) {
             throw Failure.usage("say what to do with the link: either --heal, or --cut, --delay or --loss");
         }
+        rejectUnless(!heal, "with --heal", "--one-way", "--for");
         if (loss != null && !(loss >= 0 && loss <= 1)) {
             throw Failure.usage("--loss: " + loss + " (expected: 0 to 1)");
         }
@@ -115,13 +115,5 @@ public final class LinkCommand extends ClientCommand {
                 .append(' ')
                 .append(value));
         return words.toString();
-    }
-
-    /** A number alone is milliseconds. */
-    static final class MillisConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            return duration(text, "ms");
-        }
     }
 }

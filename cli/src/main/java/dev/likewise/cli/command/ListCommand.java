@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,6 +36,12 @@ public abstract class ListCommand extends ClientCommand {
 
     @Option(names = "--all", description = "Show all pages.")
     boolean all;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
 
     private final String list;
     private final String name;
@@ -111,8 +118,8 @@ public abstract class ListCommand extends ClientCommand {
     @Override
     protected final int run(Output output) {
         check();
-        Who who = whoRequired();
-        Nearest nearest = nearest();
+        Who who = identity.whoRequired();
+        Nearest nearest = urls.nearest();
         if (limit < 1 || limit > LIMIT_MAX) {
             throw Failure.usage("--limit: " + limit + " (expected: 1 to " + LIMIT_MAX + ")");
         }

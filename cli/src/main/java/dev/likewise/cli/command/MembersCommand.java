@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code likewise members}. */
 @Command(
@@ -20,13 +21,16 @@ import picocli.CommandLine.Command;
                 + " that is away.",
         footer = {"", "Examples:", "  likewise members", "  likewise members --json --admin http://127.0.0.1:7081"})
 public final class MembersCommand extends ClientCommand {
+    @Mixin
+    AdminOptions admins;
+
     public MembersCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
-        AdminClient node = adminClient("members asks one node");
+        AdminClient node = admins.onlyClient("members asks one node");
         List<MemberStatus> members = node.members();
         List<PeerStatus> peers = node.peers().value();
         String self = node.self();

@@ -6,6 +6,7 @@ import dev.likewise.cli.client.CommentPage;
 import dev.likewise.cli.client.CommentPage.Place;
 import dev.likewise.cli.client.CommentPage.Shown;
 import dev.likewise.cli.client.Nearest;
+import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
@@ -63,6 +64,15 @@ public final class ModerateCommand extends ClientCommand {
     @Mixin
     Confirmation confirmation;
 
+    @Mixin
+    AdminOptions admins;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public ModerateCommand(Shell shell) {
         super(shell);
     }
@@ -77,10 +87,9 @@ public final class ModerateCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
-        if (!urls.isEmpty() && !admins.isEmpty()) {
-            throw Failure.usage("give either --admin or --url");
-        }
-        if (post != null && (status == null || urls.isEmpty())) {
+        rejectUnless(status != null, "without --set", "--dry-run", "--yes");
+        rejectUnless(status == null, "with --set", "--limit", "--cursor", "--all");
+        if (post != null && (status == null || usesAdminPort(true))) {
             throw Failure.usage("--post belongs to --set with --url: leave it out");
         }
         if (status != null) {
@@ -94,11 +103,11 @@ public final class ModerateCommand extends ClientCommand {
     }
 
     private Function<Place, Answer<CommentPage>> queue() {
-        if (urls.isEmpty()) {
-            return adminClient(ONE_NODE)::queue;
+        if (usesAdminPort(true)) {
+            return admins.onlyClient(ONE_NODE)::queue;
         }
-        Who who = whoRequired();
-        Nearest nearest = nearest();
+        Who who = identity.whoRequired();
+        Nearest nearest = urls.nearest();
         return place -> nearest.call(node -> node.queue(who, place));
     }
 
@@ -111,7 +120,7 @@ public final class ModerateCommand extends ClientCommand {
         }
         List<String> comments =
                 ids.stream().map(id -> checkComment("ID", id)).distinct().toList();
-        Function<String, Answer<Shown>> verdict = verdict();
+        Function<String, Answer<Shown>> verdict = verdict(output);
         String what = Text.count(comments.size(), "comment");
         if (confirmation.isDryRun()) {
             output.result(Map.of("dry_run", true, "ids", comments), "would set " + what + " to " + status);
@@ -129,17 +138,19 @@ public final class ModerateCommand extends ClientCommand {
         }
     }
 
-    private Function<String, Answer<Shown>> verdict() {
-        if (urls.isEmpty()) {
-            AdminClient admin = adminClient(ONE_NODE);
+    private Function<String, Answer<Shown>> verdict(Output output) {
+        if (usesAdminPort(true)) {
+            AdminClient admin = admins.onlyClient(ONE_NODE);
+            output.target(admin.describe());
             return id -> admin.judge(id, status);
         }
         if (post == null) {
             throw Failure.usage("with --url, --set needs the post of the comments: give --post");
         }
         checkId("post", post);
-        Who who = whoRequired();
-        Nearest nearest = nearest();
+        Who who = identity.whoRequired();
+        Nearest nearest = urls.nearest();
+        output.target(nearest.call(NodeClient::describe));
         return id -> nearest.call(node -> node.comments(who, post).judge(id, status));
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code likewise peers}. */
 @Command(
@@ -22,13 +23,16 @@ import picocli.CommandLine.Command;
 public final class PeersCommand extends ClientCommand {
     private static final double MICROS_PER_MILLI = 1000;
 
+    @Mixin
+    AdminOptions admins;
+
     public PeersCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
-        AdminClient node = adminClient("peers asks one node");
+        AdminClient node = admins.onlyClient("peers asks one node");
         Answer<List<PeerStatus>> peers = node.peers();
         if (output.isJson()) {
             output.json(Map.of("peers", peers.body().list("peers")));

@@ -37,13 +37,17 @@ public final class RetireCommand extends ClientCommand {
     @Mixin
     Confirmation confirmation;
 
+    @Mixin
+    AdminOptions admins;
+
     public RetireCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
-        AdminClient node = adminClient("retire asks one node, which tells the others");
+        AdminClient node = admins.onlyClient("retire asks one node, which tells the others");
+        output.target(node.describe());
         List<MemberStatus> members = node.members();
         MemberStatus member = find(members);
         String link = MembersCommand.link(member, node.self(), node.peers().value());

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code likewise status}. */
 @Command(
@@ -135,13 +136,16 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
+    @Mixin
+    AdminOptions admins;
+
     public StatusCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
-        List<AdminClient> nodes = adminClients();
+        List<AdminClient> nodes = admins.clients();
         try {
             return nodes.size() == 1 ? one(nodes.get(0), output) : all(nodes, output);
         } catch (IsGateway e) {

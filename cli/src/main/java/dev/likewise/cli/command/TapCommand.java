@@ -12,6 +12,7 @@ import dev.likewise.cli.shell.Shell;
 import dev.likewise.cli.shell.Text;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,6 +23,12 @@ public abstract class TapCommand extends ClientCommand {
 
     @Parameters(paramLabel = "POST", description = "The post.")
     String post;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
 
     private final boolean like;
 
@@ -122,8 +129,8 @@ public abstract class TapCommand extends ClientCommand {
     @Override
     protected final int run(Output output) {
         checkId("post", post);
-        Who who = whoRequired();
-        return nearest().call(node -> {
+        Who who = identity.whoRequired();
+        return urls.nearest().call(node -> {
             tap(output, node, who);
             return ExitCode.OK;
         });

@@ -55,6 +55,15 @@ public final class TrendingCommand extends ClientCommand {
     @Mixin
     WatchOptions watch;
 
+    @Mixin
+    AdminOptions admins;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    TokenOption identity;
+
     private List<Map<String, Object>> shown;
     private boolean away;
 
@@ -64,6 +73,7 @@ public final class TrendingCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
+        rejectUnless(watch.isOn(), "without --watch", "--every", "--for");
         if (n < 1 || n > HotPosts.POSTS_MAX) {
             throw Failure.usage("-n: " + n + " (expected: 1 to " + HotPosts.POSTS_MAX + ")");
         }
@@ -82,13 +92,13 @@ public final class TrendingCommand extends ClientCommand {
     }
 
     private Supplier<Answer<List<JsonObject>>> adminPort() {
-        AdminClient node = adminClient("trending asks one node");
+        AdminClient node = admins.onlyClient("trending asks one node");
         return () -> node.trending(n);
     }
 
     private Supplier<Answer<List<JsonObject>>> publicPort() {
-        Nearest nodes = nearest();
-        Who who = who();
+        Nearest nodes = urls.nearest();
+        Who who = identity.who();
         return () -> nodes.call(node -> node.trending(who, n));
     }
 

@@ -44,6 +44,12 @@ public final class VectorCommand extends ClientCommand {
     @Mixin
     WatchOptions watch;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     private final Set<URI> away = new HashSet<>();
 
     public VectorCommand(Shell shell) {
@@ -52,9 +58,10 @@ public final class VectorCommand extends ClientCommand {
 
     @Override
     protected int run(Output output) {
+        rejectUnless(watch.isOn(), "without --watch", "--every", "--for");
         checkId("post", post);
-        Who who = who();
-        List<NodeClient> nodes = nodes();
+        Who who = identity.who();
+        List<NodeClient> nodes = urls.nodes();
         Survey<PostVector> survey = ask(nodes, who);
         survey.missing().forEach(one -> away.add(one.node().url()));
         print(survey, output);

@@ -7,6 +7,7 @@ import dev.likewise.cli.shell.Output;
 import dev.likewise.cli.shell.Shell;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code likewise view}. */
@@ -19,6 +20,12 @@ public final class ViewCommand extends ClientCommand {
     @Parameters(paramLabel = "POST", arity = "1..*", description = "The posts.")
     List<String> posts;
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    UserOptions identity;
+
     public ViewCommand(Shell shell) {
         super(shell);
     }
@@ -26,8 +33,8 @@ public final class ViewCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         List<String> names = checkPosts(posts);
-        Who who = whoRequired();
-        Answer<Long> answer = nearest().call(node -> node.view(who, names));
+        Who who = identity.whoRequired();
+        Answer<Long> answer = urls.nearest().call(node -> node.view(who, names));
         if (output.isJson()) {
             output.json(answer.bodyWithNode());
         } else if (!output.isQuiet()) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise wait}. */
@@ -39,13 +40,16 @@ public final class WaitCommand extends ClientCommand {
     @Option(names = "--converged", required = true, description = "What to wait for.")
     boolean converged;
 
+    @Mixin
+    AdminOptions admins;
+
     public WaitCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
-        List<AdminClient> nodes = adminClients();
+        List<AdminClient> nodes = admins.clients();
         if (nodes.size() < 2) {
             throw Failure.usage("wait --converged needs two nodes or more: give --admin once for each");
         }

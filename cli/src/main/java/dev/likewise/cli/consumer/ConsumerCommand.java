@@ -3,6 +3,8 @@ package dev.likewise.cli.consumer;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.likewise.cli.command.ClientCommand;
+import dev.likewise.cli.command.TokenOption;
+import dev.likewise.cli.command.UrlOption;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -17,23 +19,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** A command that follows the changes of a cluster until it is stopped. It serves its metrics to Prometheus. */
 public abstract class ConsumerCommand extends ClientCommand {
     /** How long Ctrl-C waits for the current page. A consumer that is ended earlier loses nothing. */
     private static final long STOP_SECONDS = 10;
 
-    @Spec
-    CommandSpec spec;
-
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
             description = "Serve metrics for Prometheus at /metrics of this address. Default: no metrics.")
     String metrics;
+
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    TokenOption identity;
 
     protected ConsumerCommand(Shell shell) {
         super(shell);
@@ -46,9 +50,9 @@ public abstract class ConsumerCommand extends ClientCommand {
     protected final int run(Output output) {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         meters.config().commonTags("consumer", spec.name());
-        Follower follower = new Follower(nodes(), this::who, shell.time(), meters);
+        Follower follower = new Follower(urls.nodes(), identity::who, shell.time(), meters);
         // A token file that cannot be read ends the command now.
-        who();
+        identity.who();
         Optional<HttpServer> server = Optional.ofNullable(metrics).map(address -> serve(address, meters));
         CountDownLatch ended = new CountDownLatch(1);
         shell.stop().onStop(() -> {

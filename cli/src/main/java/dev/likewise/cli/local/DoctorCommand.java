@@ -1,7 +1,9 @@
 package dev.likewise.cli.local;
 
 import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.command.AdminOptions;
 import dev.likewise.cli.command.ClientCommand;
+import dev.likewise.cli.command.UrlOption;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Output;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code likewise doctor}. */
@@ -52,12 +55,19 @@ public final class DoctorCommand extends ClientCommand {
             description = "The ports to check, separated by commas (default: ${DEFAULT-VALUE}).")
     List<Integer> ports = new ArrayList<>();
 
+    @Mixin
+    UrlOption urls;
+
+    @Mixin
+    AdminOptions admins;
+
     public DoctorCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
+        rejectUnless(!admins.chosen().isEmpty(), "without --admin", "--admin-token-file");
         for (int port : ports) {
             if (port < 1 || port > PORT_MAX) {
                 throw Failure.usage("--ports: " + port + " (expected: 1 to " + PORT_MAX + ")");
@@ -83,8 +93,8 @@ public final class DoctorCommand extends ClientCommand {
         ports.stream().distinct().forEach(port -> findings.add(MachineChecks.port(port)));
         findings.add(MachineChecks.openFiles());
         findings.add(MachineChecks.clock(clock));
-        givenUrls().forEach(url -> findings.add(MachineChecks.clockAgainst(url, trust(), clock)));
-        givenAdmins().forEach(node -> findings.addAll(warnings(node)));
+        urls.chosen().forEach(url -> findings.add(MachineChecks.clockAgainst(url, trust(), clock)));
+        admins.chosen().forEach(node -> findings.addAll(warnings(node)));
         findings.addAll(MachineChecks.disk(data == null ? Path.of(System.getProperty("java.io.tmpdir")) : data));
         if (data != null) {
             findings.addAll(DataCheck.of(data));

@@ -70,8 +70,11 @@ public final class RestoreCommand extends BaseCommand {
 
     @Override
     protected int run(Output output) {
+        rejectUnless(!source.contains("/"), "if the backup is given as a directory", "--backup-dir");
         Path backup = backup();
         Restorable restorable = new Restore(backup, data, false).outlook();
+        output.target(restorable.cluster().map(name -> "cluster " + name + ", ").orElse("") + "node "
+                + restorable.replica().fullName() + " in " + data.toAbsolutePath());
         if (confirmation.isDryRun()) {
             say(output, restorable);
             return ExitCode.OK;

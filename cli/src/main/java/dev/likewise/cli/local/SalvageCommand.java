@@ -59,6 +59,7 @@ public final class SalvageCommand extends BaseCommand {
             throw Failure.usage(
                     "DIR: " + (data == null ? "missing" : "given twice") + " (expected: a data directory, once)");
         }
+        rejectUnless(remove != null, "without --remove", "--dry-run", "--yes");
         data = data == null ? directory : data;
         if (remove == null) {
             list(output, SetAside.all(data));
@@ -129,6 +130,7 @@ public final class SalvageCommand extends BaseCommand {
     }
 
     private void remove(Output output, SetAside one) {
+        output.target("the store of " + name(one) + " that was set aside in " + data.toAbsolutePath());
         if (confirmation.isDryRun()) {
             sayWhatWouldGo(output, one);
             return;

@@ -2,6 +2,7 @@ package dev.likewise.cli.replay;
 
 import dev.likewise.cli.client.NodeClient;
 import dev.likewise.cli.command.ClientCommand;
+import dev.likewise.cli.command.UrlOption;
 import dev.likewise.cli.replay.Player.PlayOptions;
 import dev.likewise.cli.replay.Player.Played;
 import dev.likewise.cli.replay.Player.Spread;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -89,20 +91,20 @@ public final class ReplayCommand extends ClientCommand {
             description = "How long regions must agree on a wrong count before it is reported (default: 2s).")
     Duration settle;
 
+    @Mixin
+    UrlOption urls;
+
     public ReplayCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(Output output) {
+        rejectUnless(verify, "without --verify", "--settle");
         PlayOptions options = options();
-        if (who().isKnown()) {
-            throw Failure.usage(
-                    "replay plays the users of its file: leave out --user and tokens, on nodes with auth none");
-        }
         Trace trace = Trace.read(file);
         Outcome outcome = Outcome.of(trace);
-        List<NodeClient> nodes = nodes();
+        List<NodeClient> nodes = urls.nodes();
         output.note("seed " + options.seed());
         Played played = play(trace, nodes, options, output);
         Verification verification = null;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Locale;
 
 /** A command cannot go on. The message is one sentence for the user and names a remedy. */
@@ -28,6 +29,11 @@ public class Failure extends RuntimeException {
 
     public static Failure usage(String message, Throwable cause) {
         return new Failure(ExitCode.USAGE, message, cause);
+    }
+
+    /** A file that an option or an environment variable names cannot be read. */
+    public static Failure unreadable(String option, Path file, IOException e) {
+        return usage(option + ": cannot read " + file + " (" + fileReason(e) + "): check its name", e);
     }
 
     public static Failure refused(String message) {

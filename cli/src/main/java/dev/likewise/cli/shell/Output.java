@@ -103,6 +103,11 @@ public final class Output {
         shell.err().println("likewise: " + Text.printable(text));
     }
 
+    /** Names what a destructive command is about to change, on standard error; also with {@code -q}. */
+    public void target(String description) {
+        shell.err().println("target: " + Text.printable(description));
+    }
+
     /** A detail on standard error; only with {@code -v}. */
     public void detail(String text) {
         if (verbose) {

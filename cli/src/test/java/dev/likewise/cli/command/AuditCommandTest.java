@@ -99,10 +99,11 @@ class AuditCommandTest {
                         finding("member_row_missing", ",\"user\":\"u1\"", 1, 0, true, "") + ","
                                 + finding("member_row_stray", ",\"user\":\"u2\"", 0, 1, true, ""),
                         ""));
+        us.answeringOnce(Reply.json("{\"cluster\":\"test\"}"));
         CommandRun run = CommandRun.of("audit", "p1", "p2", "p1", "--repair", "--admin", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-        assertThat(us.requests().get(0).body())
+        assertThat(us.requests().get(1).body())
                 .contains("\"posts\":[\"p1\",\"p2\"]")
                 .contains("\"repair\":true");
         assertThat(run.lines())

@@ -182,6 +182,6 @@ class ExportCommandTest {
         CommandRun run = run("export " + options);
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(run.err()).containsAnyOf("but not both", "has no use");
+        assertThat(run.err()).containsAnyOf("uses only one of them", "has no use");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
 import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.FakeNode.Request;
 import dev.likewise.cli.shell.ExitCode;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +19,17 @@ class LinkCommandTest {
 
     @BeforeEach
     void takeFaults() {
-        us.answering(request -> new Reply(204, "application/json", "", Map.of()));
+        respondWith(new Reply(204, "application/json", "", Map.of()));
+    }
+
+    private void respondWith(Reply reply) {
+        us.answering(request -> request.method().equals("GET") ? Reply.json("{\"cluster\":\"test\"}") : reply);
+    }
+
+    /** The request after the one that identifies the node. */
+    private Request change() {
+        assertThat(us.requests()).hasSize(2);
+        return us.requests().get(1);
     }
 
     @AfterEach
@@ -32,10 +43,10 @@ class LinkCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(run.out()).isEqualTo("the link to eu has this fault: direction both, state cut\n");
-        assertThat(us.onlyRequest().method()).isEqualTo("PUT");
-        assertThat(us.onlyRequest().path()).isEqualTo("/v1/admin/links/eu");
-        assertThat(us.onlyRequest().header("Content-type")).isEqualTo("application/json");
-        assertThat(us.onlyRequest().body()).isEqualTo("{\"direction\":\"both\",\"state\":\"cut\"}");
+        assertThat(change().method()).isEqualTo("PUT");
+        assertThat(change().path()).isEqualTo("/v1/admin/links/eu");
+        assertThat(change().header("Content-type")).isEqualTo("application/json");
+        assertThat(change().body()).isEqualTo("{\"direction\":\"both\",\"state\":\"cut\"}");
     }
 
     @Test
@@ -44,7 +55,7 @@ class LinkCommandTest {
                 "link",
                 "eu/eu-1",
                 "--delay",
-                "80",
+                "80ms",
                 "--loss",
                 "0.05",
                 "--one-way",
@@ -54,41 +65,34 @@ class LinkCommandTest {
                 "--admin",
                 us.url());
 
-        assertThat(us.onlyRequest().path()).isEqualTo("/v1/admin/links/eu%2Feu-1");
-        assertThat(us.onlyRequest().body())
+        assertThat(change().path()).isEqualTo("/v1/admin/links/eu%2Feu-1");
+        assertThat(change().body())
                 .isEqualTo("{\"direction\":\"out\",\"state\":\"open\",\"delay_ms\":80,\"loss\":0.05,\"for_ms\":10000}");
     }
 
     @ParameterizedTest
-    @CsvSource({"80, 80", "80ms, 80", "2s, 2000"})
-    void aDelayIsInMillisecondsUnlessItSaysOtherwise(String delay, long millis) {
+    @CsvSource({"80ms, 80", "2s, 2000", "2m, 120000", "2min, 120000"})
+    void aDelayHasTheSyntaxOfAllDurations(String delay, long millis) {
         CommandRun.of("link", "eu", "--delay", delay, "--admin", us.url());
 
-        assertThat(us.onlyRequest().body())
+        assertThat(change().body())
                 .isEqualTo("{\"direction\":\"both\",\"state\":\"open\",\"delay_ms\":" + millis + "}");
     }
 
     @Test
-    void aNumberAloneIsSecondsInFor() {
-        CommandRun.of("link", "eu", "--cut", "--for", "30", "--admin", us.url());
-
-        assertThat(us.onlyRequest().body()).endsWith("\"for_ms\":30000}");
-    }
-
-    @Test
     void whyThereIsNoSuchLinkIsSaidAsItIs() {
-        us.answering(request -> Reply.problem(404, "this node runs without chaos: start it with --chaos true"));
+        respondWith(Reply.problem(404, "this node runs without chaos: start it with --chaos true"));
 
         CommandRun run = CommandRun.of("link", "eu", "--cut", "--admin", us.url());
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
         assertThat(run.err())
-                .isEqualTo("likewise: " + us.url() + ": this node runs without chaos: start it with --chaos true\n");
+                .endsWith("likewise: " + us.url() + ": this node runs without chaos: start it with --chaos true\n");
     }
 
     @Test
     void aPortWithoutSuchAPathMayBeTheWrongOne() {
-        us.answering(request -> Reply.problem(404, "no such path"));
+        respondWith(Reply.problem(404, "no such path"));
 
         assertThat(CommandRun.of("link", "eu", "--cut", "--admin", us.url()).err())
                 .contains("has nothing there (404: no such path)")
@@ -99,7 +103,7 @@ class LinkCommandTest {
     void healTakesAllFaultsOff() {
         CommandRun run = CommandRun.of("link", "eu", "--heal", "--json", "--admin", us.url());
 
-        assertThat(us.onlyRequest().method()).isEqualTo("DELETE");
+        assertThat(change().method()).isEqualTo("DELETE");
         assertThat(run.out()).isEqualTo("{\"peer\":\"eu\",\"link\":null}\n");
     }
 

@@ -68,11 +68,8 @@ class ReadCommandsTest {
 
         assertThat(CommandRun.of("count", "p1", "-q", "--url", us.url()).err())
                 .startsWith("likewise: this node has never heard of us/us-1/0a, ")
-                .endsWith("'likewise retire us/us-1/0a --admin URL', URL being the admin port of any node\n")
+                .endsWith("'likewise retire us/us-1/0a --admin URL' with the admin port of any node\n")
                 .hasLineCount(1);
-        assertThat(CommandRun.of("count", "p1", "--url", us.url(), "--admin", "http://h:7081")
-                        .err())
-                .endsWith("'likewise retire us/us-1/0a --admin http://h:7081'\n");
     }
 
     @Test

@@ -39,7 +39,7 @@ class RetireCommandTest {
         return switch (request.path()) {
             case "/v1/admin/members" -> Reply.json(MEMBERS);
             case "/v1/admin/peers" -> Reply.json(PEERS);
-            case "/v1/admin/status" -> Reply.json("{\"replica\":\"us/us-1/0c\"}");
+            case "/v1/admin/status" -> Reply.json("{\"cluster\":\"test\",\"replica\":\"us/us-1/0c\"}");
             case "/v1/admin/retire" -> retired;
             default -> Reply.problem(404, "nothing");
         };

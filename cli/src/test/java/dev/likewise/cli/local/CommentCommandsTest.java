@@ -327,7 +327,9 @@ class CommentCommandsTest {
                 run("bob", "like", "refusing", "--reaction", "nope"),
                 run("bob", "moderate", SOME_ID, "--set", "visible"))) {
             assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REFUSED);
-            assertThat(run.err()).hasLineCount(1).doesNotContain("--id", "use a token", "right port");
+            assertThat(run.err().replaceFirst("^target: .*\n", ""))
+                    .hasLineCount(1)
+                    .doesNotContain("--id", "use a token", "right port");
         }
     }
 

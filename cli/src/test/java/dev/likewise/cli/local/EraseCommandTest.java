@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code forget}, {@code void}, and the audit of their receipts, against two regions. */
 @Slow
@@ -86,6 +88,7 @@ class EraseCommandTest {
     @Test
     void voidSaysWhichRegionIsAwayAndTheNodeFinishesLater() throws IOException {
         Path bots = Files.writeString(dir.resolve("bots.txt"), "\uFEFFbot1\r\n\nbot2\nbot1\n");
+        Path receipts = Files.writeString(dir.resolve("bots.txt.receipts"), RECEIPT_OF_ANN + "\n");
         like("p3", "bot1");
         like("p3", "bot2");
         CommandRun.of("link", "eu", "--cut", "--admin", us.admin());
@@ -96,6 +99,9 @@ class EraseCommandTest {
         CommandRun.of("link", "eu", "--heal", "--admin", us.admin());
         assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.NO);
         assertThat(run.out()).contains("removed 2 likes of 2 users, but not in eu, which is away");
+        List<String> all = Files.readAllLines(receipts);
+        assertThat(all).as("the receipts of an earlier run stay").hasSize(3).startsWith(RECEIPT_OF_ANN);
+        Files.write(receipts, all.subList(1, 3));
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(CommandRun.of(
                                         "audit", "--receipts", bots + ".receipts", "--json", "--admin", eu.admin())
@@ -103,6 +109,42 @@ class EraseCommandTest {
                         .contains("\"state\":\"removed\"")
                         .doesNotContain("open", "unknown"));
         await().until(() -> us.node().view().freshness().behind().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "forget --user nobody --dry-run",
+                "void --users FILE --dry-run",
+                "import FILE --post p --dry-run",
+                "retire no/such/replica --yes",
+                "audit p --repair",
+                "link eu --heal",
+                "moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set deleted",
+                "cells urls a http://a:7080",
+                "cells divide --into b --cell-url http://b:7080",
+                "cells give-up"
+            })
+    void aDestructiveCommandFirstNamesItsClusterAndNodeEvenIfQuiet(String line) throws IOException {
+        Path names = Files.writeString(dir.resolve("names.txt"), "nobody\n");
+
+        CommandRun run =
+                CommandRun.withNodes((line.replace("FILE", names.toString()) + " -q --admin " + us.admin()).split(" "));
+
+        assertThat(run.err()).startsWith("target: cluster dev, node us/us-1 at " + us.admin() + "\n");
+    }
+
+    @Test
+    void voidDoesNotOverwriteAnotherFileWithItsReceipts() throws IOException {
+        like("p5", "cy");
+        Path users = Files.writeString(dir.resolve("users.txt"), "cy\n");
+
+        CommandRun run = CommandRun.of(
+                "void", "--users", users.toString(), "--receipts", users.toString(), "--yes", "--admin", us.admin());
+
+        assertThat(run.err()).contains("exists and is not a file of receipts");
+        assertThat(users).hasContent("cy");
+        assertThat(likes("p5", "cy")).isTrue();
     }
 
     @Test

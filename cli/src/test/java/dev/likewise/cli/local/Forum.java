@@ -71,14 +71,20 @@ public final class Forum implements AutoCloseable {
         return run(node, command, more);
     }
 
-    /** Runs a command against a node. {@code export} refuses options for both ports, so it gets only the admin port. */
+    /** Runs a command against a node, whose addresses are in the environment. An {@code --admin} adds another node. */
     static CommandRun run(Node node, String command, String... more) {
-        List<String> line = new ArrayList<>(List.of(command, "--admin", NodeCommand.url(node.adminAddress())));
-        if (!command.equals("export")) {
-            line.addAll(List.of("--url", NodeCommand.url(node.httpAddress())));
+        List<String> line = new ArrayList<>(List.of(command));
+        if (List.of(more).contains("--admin")) {
+            line.addAll(List.of("--admin", NodeCommand.url(node.adminAddress())));
         }
         line.addAll(List.of(more));
-        return CommandRun.withNodes(line.toArray(String[]::new));
+        return CommandRun.withNodes(
+                Map.of(
+                        "LIKEWISE_ADMIN",
+                        NodeCommand.url(node.adminAddress()),
+                        "LIKEWISE_URL",
+                        NodeCommand.url(node.httpAddress())),
+                line.toArray(String[]::new));
     }
 
     /** Runs a command that must succeed. */

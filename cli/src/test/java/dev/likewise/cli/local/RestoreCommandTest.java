@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.RunningCommand;
 import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.crdt.ReplicaId;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,8 +114,10 @@ class RestoreCommandTest {
                 .isEqualTo(
                         "likewise: 'monday' is no backup (there is no such directory): name a directory that 'likewise"
                                 + " backup' made\n");
-        String[] path = {"restore", backups + "/monday", "--backup-dir", "/elsewhere", "--data", dir + "/again"};
-        assertThat(CommandRun.of(path).err()).contains("nothing is restored: answer with yes");
+        String[] path = {"restore", backups + "/monday", "--data", dir + "/again"};
+        assertThat(CommandRun.with(Map.of("LIKEWISE_BACKUP_DIR", "/elsewhere"), path)
+                        .err())
+                .contains("nothing is restored: answer with yes");
     }
 
     @Test
@@ -134,7 +137,9 @@ class RestoreCommandTest {
         assertThat(run.json().flag("only_member")).isTrue();
         assertThat(run.json().texts("retired")).isEmpty();
         assertThat(run.json().number("bytes")).isPositive();
-        assertThat(run.err()).isEmpty();
+        assertThat(run.err())
+                .isEqualTo(
+                        "target: cluster c, node " + ReplicaId.parse(replica).fullName() + " in " + dir + "/again\n");
     }
 
     @Test

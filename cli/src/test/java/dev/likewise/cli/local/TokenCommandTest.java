@@ -81,7 +81,7 @@ class TokenCommandTest {
         assertThat(token("--user", "").err()).isEqualTo("likewise: user: 0 bytes of UTF-8 (expected: 1 to 128)\n");
         assertThat(token("--user", "u1", "--scope", "a b").err())
                 .isEqualTo("likewise: scope: 'a b' (expected: printable characters without spaces, like inspect)\n");
-        assertThat(token("--user", "u1", "--ttl", "0").err())
+        assertThat(token("--user", "u1", "--ttl", "0s").err())
                 .isEqualTo("likewise: ttl: 0ms (expected: a second at least)\n");
         Files.writeString(secret, "short");
         CommandRun run = token("--user", "u1");

@@ -43,11 +43,12 @@ public final class Restore {
     /**
      * The source of a restore.
      *
+     * @param cluster the cluster's name; empty for a store that was set aside, which has it only inside
      * @param replica the replica whose store it is
      * @param at when the backup was made, or the store was set aside
      * @param bytes the size of the store
      */
-    public record Restorable(ReplicaId replica, Instant at, long bytes) {}
+    public record Restorable(Optional<String> cluster, ReplicaId replica, Instant at, long bytes) {}
 
     /**
      * A completed restore.
@@ -95,7 +96,7 @@ public final class Restore {
     /** What {@link #run} would restore. */
     public Restorable outlook() {
         try {
-            return new Restorable(source.replica(), source.at(), Trees.bytes(backup.resolve(DB)));
+            return new Restorable(source.cluster(), source.replica(), source.at(), Trees.bytes(backup.resolve(DB)));
         } catch (IOException e) {
             throw DiskException.failed("'" + backup + "' cannot be read (" + Trees.reason(e) + "): see to its disk", e);
         }

@@ -139,7 +139,7 @@ final class Lab implements AutoCloseable {
             int forNodes = warm.size() == 1 ? 1 : 3;
             divisor = server instanceof Nodes || server instanceof Cells ? forNodes : 6;
         }
-        generator.run(load, plan.warmUp / divisor);
+        generator.run(load, plan.warmUpSeconds() / divisor);
         server.settle();
     }
 

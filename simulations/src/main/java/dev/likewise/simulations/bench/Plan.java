@@ -1,8 +1,10 @@
 package dev.likewise.simulations.bench;
 
+import dev.likewise.cli.command.DurationConverter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,9 +37,10 @@ final class Plan {
 
     @Option(
             names = "--warm-up",
-            paramLabel = "N",
-            description = "Seconds of load for a new node before it is measured (default: 30).")
-    double warmUp = 30;
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How long a new node is under load before it is measured (default: 30s).")
+    Duration warmUp = Duration.ofSeconds(30);
 
     @Option(names = "--connections", paramLabel = "N", description = "Connections to each contender (default: 64).")
     int connections = 64;
@@ -91,11 +94,15 @@ final class Plan {
             description = "Keep the store of feed here, so that the next run need not fill it.")
     Path feedData;
 
+    double warmUpSeconds() {
+        return warmUp.toMillis() / 1e3;
+    }
+
     /** Throws {@link IllegalArgumentException} with a sentence for the user, if this plan cannot run. */
     void check() throws IOException {
         requireWithin("--seconds", seconds, 0.1, SECONDS_MAX);
         requireWithin("--soak-seconds", soakSeconds, 0.1, SECONDS_MAX);
-        requireWithin("--warm-up", warmUp, 0, SECONDS_MAX);
+        requireWithin("--warm-up", warmUpSeconds(), 0, SECONDS_MAX);
         requireWithin("--rounds", rounds, 1, 1_000);
         requireWithin("--connections", connections, 1, 1_000);
         requireWithin("--nodes", nodes, 1, 3);
@@ -172,7 +179,7 @@ final class Plan {
         all.put("file_system", Files.getFileStore(dir).type());
         all.put("seconds", seconds);
         all.put("rounds", rounds);
-        all.put("warm_up", warmUp);
+        all.put("warm_up", warmUpSeconds());
         all.put("connections", connections);
         all.put("nodes", nodes);
         all.put("other_regions", otherRegions);

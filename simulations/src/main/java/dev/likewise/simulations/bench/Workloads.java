@@ -109,7 +109,7 @@ final class Workloads {
             contest.enter(nodes.name(), nodes, nodes.load(Protocol.BATCH, Traffic.likes(1), BATCH_CONNECTIONS));
         }
         RawRocks rocks = lab.own(() -> new RawRocks(lab.directory("rocksdb")));
-        rocks.run(plan.warmUp / 10);
+        rocks.run(plan.warmUpSeconds() / 10);
         result.describe("rocksdb", rocks.about());
         contest.enter("rocksdb", () -> rocks.run(plan.seconds));
     }

@@ -42,7 +42,7 @@ class BenchCommandTest {
         command.addAll(Jvm.command("dev.likewise.simulations.Main", "-Dlikewise.root=" + ROOT));
         command.addAll(List.of("bench", "--dir=" + data));
         command.addAll(List.of(
-                "sadd-pipelined batch socket mixed soak --json --seconds=0.3 --rounds=1 --warm-up=1".split(" ")));
+                "sadd-pipelined batch socket mixed soak --json --seconds=0.3 --rounds=1 --warm-up=1s".split(" ")));
         List<ProcessHandle> nodes;
         try (Child bench = Child.start(log, command)) {
             bench.awaitText("running soak");
@@ -72,7 +72,7 @@ class BenchCommandTest {
     @Test
     void theWorkloadsWithCommentsGetGoodAnswersAndNoticeAMissingComment() throws IOException {
         assumeTrue(Files.exists(ROOT.resolve("cli/target/likewise.jar")), "the launcher needs 'mvn package'");
-        String sizes = " --seconds=0.1 --rounds=1 --warm-up=0 --connections=2 --comments=100 --commented-posts=100";
+        String sizes = " --seconds=0.1 --rounds=1 --warm-up=0s --connections=2 --comments=100 --commented-posts=100";
         Plan plan = CommandLine.populateCommand(new Plan(), ("--dir=" + data + sizes).split(" "));
         try (Lab lab = new Lab(plan, note -> {})) {
             for (Workload workload : EnumSet.range(Workload.COMMENT_PAGES, Workload.COMMENT_FEED)) {
@@ -95,7 +95,7 @@ class BenchCommandTest {
     void aServerThatLacksAnAcknowledgedLikeIsNamed() throws IOException {
         Prerequisites.program("redis-server", "redis-server");
         Plan plan =
-                CommandLine.populateCommand(new Plan(), "--dir=" + data, "--seconds=0.1", "--rounds=1", "--warm-up=0");
+                CommandLine.populateCommand(new Plan(), "--dir=" + data, "--seconds=0.1", "--rounds=1", "--warm-up=0s");
         Result result = new Result(Workload.MIXED);
         try (Lab lab = new Lab(plan, note -> {})) {
             Redis redis = new Redis(lab);

@@ -13,25 +13,34 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The format of an archive: files of changes, and numbered commits that list these files. A file counts only when a
  * commit lists it, and the commit with the highest number has the cursor. Of two writers, only one can create the next
  * commit. So neither a kill nor a second archiver can leave a cursor without its files.
  *
+ * <p>Before it uploads files, a writer lists them in a manifest. Retention deletes only files that a manifest lists,
+ * so it finds the files of a killed writer, and never touches those of other programs.
+ *
  * <pre>
+ * manifests/000000000042-HASH.json.gz
  * commits/000000000042.json.gz
  * exports/2026-01-31/shard-0003/000000000041-HASH.ndjson.gz
  * changes/2026-01-31/shard-0003/000000000042-HASH.ndjson.gz
@@ -44,13 +53,14 @@ record Archive(Target target) {
     private static final String MARK = "likewise-archive";
     private static final byte[] FORMAT = Ids.utf8("format 1\n");
     private static final String COMMITS = "commits";
+    private static final String MANIFESTS = "manifests";
     private static final String EXPORTS = "exports";
     private static final String CHANGES = "changes";
     private static final Pattern COMMIT = Pattern.compile("commits/([0-9]{12})\\.json\\.gz");
     private static final Pattern PART =
             Pattern.compile("(exports|changes)/[0-9-]{10}/shard-[0-9]{4}/[0-9]{12}-[0-9a-f]{16}\\.ndjson\\.gz");
-    /** Also fits what a killed writer has left. */
-    private static final Pattern NUMBERED = Pattern.compile(".*/([0-9]{12})[-.][^/]*");
+    private static final Pattern MANIFEST = Pattern.compile("manifests/([0-9]{12})-[0-9a-f]{16}\\.json\\.gz");
+    private static final Logger LOG = LoggerFactory.getLogger(Archive.class);
 
     /**
      * One step of the archive.
@@ -82,6 +92,9 @@ record Archive(Target target) {
         }
     }
 
+    /** The files that one writer is about to upload for a commit. */
+    record Manifest(long commit, List<Part> files) {}
+
     /** A file of the archive is missing or damaged. */
     static final class Damage extends Failure {
         private static final long serialVersionUID = 1L;
@@ -91,8 +104,18 @@ record Archive(Target target) {
         }
     }
 
-    /** Marks the target as an archive, and tests that it keeps two writers apart. */
+    /**
+     * Marks an empty target as an archive, and tests that it keeps two writers apart.
+     *
+     * @throws Failure if the target has files but is no archive; it is then unchanged
+     */
     void prepare() throws IOException {
+        // In this order, because another archiver may be starting too, and writes the mark first.
+        Optional<String> first = target.topLevel().stream().min(Comparator.naturalOrder());
+        if (first.isPresent() && target.read(MARK).isEmpty()) {
+            throw Failure.usage(target + " is not empty and is not an archive (it contains '" + first.get()
+                    + "'): give an empty directory, or a prefix that nothing else uses");
+        }
         target.create(MARK, FORMAT);
         checkFormat();
         if (target.create(MARK, FORMAT)) {
@@ -111,9 +134,8 @@ record Archive(Target target) {
         }
     }
 
-    /** Writes registers for a commit that is still to come. The name has the hash, so writers cannot collide. */
-    Part write(long commit, Instant at, boolean export, int shard, List<byte[]> ndjson) throws IOException {
-        byte[] packed = pack(ndjson);
+    /** Names packed registers for a commit that is still to come. The name has the hash, so writers cannot collide. */
+    static Part partOf(long commit, Instant at, boolean export, int shard, byte[] packed) {
         String hash = sha256(packed);
         String name = String.format(
                 Locale.ROOT,
@@ -123,8 +145,13 @@ record Archive(Target target) {
                 shard,
                 commit,
                 hash);
-        target.create(name, packed);
         return new Part(name, hash);
+    }
+
+    /** Writes a manifest, which must come before its files. Returns false if it exists, as after a lost response. */
+    boolean announce(Manifest manifest) throws IOException {
+        byte[] packed = pack(List.of(Ids.utf8(JsonText.of(manifest) + "\n")));
+        return target.create(nameOf(manifest.commit(), packed), packed);
     }
 
     /** @throws Damage unless the file is as its commit says */
@@ -160,9 +187,7 @@ record Archive(Target target) {
         byte[] packed = require(name);
         try {
             Commit commit = JsonObject.read(unpack(packed)).as(Commit.class);
-            if (commit.number() == number
-                    && commit.files().stream()
-                            .allMatch(part -> PART.matcher(part.name()).matches())) {
+            if (commit.number() == number && areParts(commit.files())) {
                 return commit;
             }
             throw damaged(name, null);
@@ -205,24 +230,60 @@ record Archive(Target target) {
                 .toList();
     }
 
-    /** Deletes all that a rebuild of this time, or of a later time, does not need. */
+    /** Deletes the archive's own files that a rebuild of this time, or of a later time, does not need. */
     void dropBefore(Instant time) throws IOException {
         long first = newestUntil(time).exportFirst();
-        List<String> commits = below(COMMITS, first);
-        if (!commits.isEmpty()) {
-            target.delete(below(EXPORTS, first));
-            target.delete(below(CHANGES, first));
-            // Last, because they tell the next call that work is left.
-            target.delete(commits);
+        List<String> parts = new ArrayList<>();
+        List<String> records = new ArrayList<>();
+        for (String name : target.list(MANIFESTS)) {
+            Matcher numbered = MANIFEST.matcher(name);
+            if (numbered.matches() && Long.parseLong(numbered.group(1)) < first) {
+                manifest(name).ifPresent(manifest -> {
+                    manifest.files().forEach(part -> parts.add(part.name()));
+                    records.add(name);
+                });
+            }
+        }
+        for (long number : numbers().stream().filter(one -> one < first).toList()) {
+            try {
+                // This also covers the files of a manifest that is damaged.
+                commit(number).files().forEach(part -> parts.add(part.name()));
+                records.add(nameOf(number));
+            } catch (Damage e) {
+                LOG.warn("Retention skips a commit: {}", e.getMessage());
+            }
+        }
+        if (!records.isEmpty()) {
+            target.delete(parts.stream().distinct().toList());
+            // Last, because they tell the next call what is left.
+            target.delete(records);
         }
     }
 
-    private List<String> below(String folder, long number) throws IOException {
-        return target.list(folder).stream()
-                .map(NUMBERED::matcher)
-                .filter(name -> name.matches() && Long.parseLong(name.group(1)) < number)
-                .map(Matcher::group)
-                .toList();
+    /** Empty if the file is gone, or is not a manifest that an archiver wrote. */
+    private Optional<Manifest> manifest(String name) throws IOException {
+        Optional<byte[]> packed = target.read(name);
+        if (packed.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Manifest manifest = JsonObject.read(unpack(packed.get())).as(Manifest.class);
+            if (nameOf(manifest.commit(), packed.get()).equals(name) && areParts(manifest.files())) {
+                return Optional.of(manifest);
+            }
+        } catch (IOException | JsonException e) {
+            // Reported below.
+        }
+        LOG.warn("Retention skips {}, which is damaged in {}", name, target);
+        return Optional.empty();
+    }
+
+    private static boolean areParts(List<Part> files) {
+        return files.stream().allMatch(part -> PART.matcher(part.name()).matches());
+    }
+
+    private static String nameOf(long commit, byte[] manifest) {
+        return String.format(Locale.ROOT, "%s/%012d-%.16s.json.gz", MANIFESTS, commit, sha256(manifest));
     }
 
     private static String nameOf(long number) {
@@ -237,12 +298,14 @@ record Archive(Target target) {
         return new Damage(name + " is damaged in " + target, cause);
     }
 
-    private static byte[] pack(List<byte[]> pieces) throws IOException {
+    static byte[] pack(List<byte[]> pieces) {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(packed)) {
             for (byte[] piece : pieces) {
                 out.write(piece);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException("a stream in memory does not fail", e);
         }
         return packed.toByteArray();
     }

@@ -29,7 +29,11 @@ import picocli.CommandLine.Option;
             "  likewise archive --to s3://cold/likes --s3-endpoint http://127.0.0.1:9000 --s3-path-style"
         })
 public final class ArchiveCommand extends ConsumerCommand {
-    @Option(names = "--to", required = true, paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PREFIX.")
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "PLACE",
+            description = "A directory, or s3://BUCKET/PREFIX. It must be empty, or an archive of this cluster.")
     String to;
 
     @Option(
@@ -65,8 +69,9 @@ public final class ArchiveCommand extends ConsumerCommand {
         if (flushEvery.isZero() || exportEvery.compareTo(flushEvery) < 0) {
             throw Failure.usage("--flush-every: out of range (expected: more than 0, and at most --export-every)");
         }
+        rejectUnless(to.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Archiver.Schedule schedule = new Archiver.Schedule(flushEvery, exportEvery, keep);
-        try (Target target = options.open(to)) {
+        try (Target target = options.open(to, trust(), shell.environment())) {
             new Archiver(new Archive(target), schedule, follower, Clock.systemUTC(), shell.time(), meters).run();
         } catch (IOException e) {
             throw ArchiveOptions.unusable(to, e);

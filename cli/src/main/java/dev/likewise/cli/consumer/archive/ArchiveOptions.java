@@ -1,10 +1,13 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.client.HttpProxy;
+import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,13 +34,23 @@ public final class ArchiveOptions {
             description = "Name the bucket in the path of each request, not in the host name.")
     boolean pathStyle;
 
+    /** The names of these options, which only apply to a bucket. */
+    public static String[] names() {
+        return new String[] {"--s3-endpoint", "--s3-region", "--s3-path-style"};
+    }
+
     /** Whether a name is that of a bucket or a directory, and not of a file. */
     public static boolean isArchive(String place) {
         return place.startsWith("s3://") || Files.isDirectory(Path.of(place));
     }
 
-    /** The caller must close the target. */
-    Target open(String place) throws IOException {
+    /**
+     * Opens a directory or a bucket without accessing it. The caller must close the target.
+     *
+     * @param environment selects a proxy
+     * @throws Failure if the place or the options are unusable
+     */
+    public Target open(String place, Trust trust, Map<String, String> environment) {
         Matcher bucket = BUCKET.matcher(place);
         if (!bucket.matches()) {
             if (place.isEmpty() || place.contains("://")) {
@@ -49,19 +62,32 @@ public final class ArchiveOptions {
                 && (endpoint.getHost() == null || !endpoint.toString().matches("https?://.*"))) {
             throw Failure.usage("--s3-endpoint: '" + endpoint + "' (expected: http://HOST:PORT or https://HOST:PORT)");
         }
-        return new Bucket(
-                bucket.group(1),
-                bucket.group(2).isEmpty() ? "" : bucket.group(2) + "/",
-                Optional.ofNullable(endpoint),
-                Optional.ofNullable(region),
-                pathStyle);
+        URI server = endpoint != null
+                ? endpoint
+                : URI.create("https://s3." + (region != null && region.matches("[a-z0-9-]+") ? region + "." : "")
+                        + "amazonaws.com");
+        try {
+            return new Bucket(
+                    bucket.group(1),
+                    bucket.group(2).isEmpty() ? "" : bucket.group(2) + "/",
+                    new Bucket.Server(
+                            Optional.ofNullable(endpoint),
+                            Optional.ofNullable(region),
+                            pathStyle,
+                            trust.withPublicAuthorities(),
+                            HttpProxy.forServer(server, environment)));
+        } catch (IOException e) {
+            throw unusable(place, e);
+        }
     }
 
-    /** The end of a command that cannot reach its archive. */
+    /** The end of a command that cannot reach its archive. A bucket's exceptions name their own remedy. */
     static Failure unusable(String place, IOException e) {
         return Failure.usage(
-                "cannot use the archive " + place + " (" + Failure.fileReason(e) + "): check its name and "
-                        + (place.startsWith("s3://") ? "the --s3 options, and the AWS credentials" : "its permissions"),
+                "cannot use the archive " + place
+                        + (place.startsWith("s3://")
+                                ? ": " + e.getMessage()
+                                : " (" + Failure.fileReason(e) + "): check its name and its permissions"),
                 e);
     }
 }

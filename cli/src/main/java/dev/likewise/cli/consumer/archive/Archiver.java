@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,9 @@ final class Archiver implements FeedConsumer {
     private long exportFirst;
 
     private List<String> replicas = List.of();
+    /** Whether a node has shown that the archive is its cluster's. Until then, nothing is deleted. */
+    private boolean isOwn;
+
     private Instant exportBegan = Instant.EPOCH;
     private Instant dropped = Instant.EPOCH;
 
@@ -150,6 +154,7 @@ final class Archiver implements FeedConsumer {
         head = newest;
         cursor = newest.cursor();
         replicas = newest.replicas();
+        isOwn = false;
         exportFirst = 0;
         forgetWaiting();
     }
@@ -230,7 +235,9 @@ final class Archiver implements FeedConsumer {
         if (waitingSince.filter(since -> isOver(since, schedule.flushEvery())).isPresent()) {
             flush();
         }
-        if (isOver(dropped, DROP_EVERY)) {
+        // A node of another cluster does not accept the archive's cursor.
+        isOwn |= follower.nodeHasAll();
+        if (isOwn && isOver(dropped, DROP_EVERY)) {
             dropOldFiles();
         }
     }
@@ -270,6 +277,7 @@ final class Archiver implements FeedConsumer {
                             + " is the archive of another cluster: give this cluster a new place, also if it was rebuilt from that archive");
         }
         replicas = now;
+        isOwn = true;
     }
 
     private void flush() {
@@ -282,10 +290,16 @@ final class Archiver implements FeedConsumer {
     private void commit(long first, long last, Instant exportedAt) {
         long number = head.number() + 1;
         Instant now = clock.instant();
-        List<Part> parts = new ArrayList<>();
-        for (Map.Entry<Integer, List<byte[]>> shard : waiting.entrySet()) {
-            parts.add(patiently(() -> archive.write(number, now, exportFirst != 0, shard.getKey(), shard.getValue())));
+        Map<Part, byte[]> packed = new LinkedHashMap<>();
+        waiting.forEach((shard, lines) -> {
+            byte[] bytes = Archive.pack(lines);
+            packed.put(Archive.partOf(number, now, exportFirst != 0, shard, bytes), bytes);
+        });
+        List<Part> parts = List.copyOf(packed.keySet());
+        if (!parts.isEmpty()) {
+            patiently(() -> archive.announce(new Archive.Manifest(number, parts)));
         }
+        packed.forEach((part, bytes) -> patiently(() -> archive.target().create(part.name(), bytes)));
         Commit commit = new Commit(number, now, cursor, first, last, exportedAt, replicas, parts);
         if (!patiently(() -> archive.append(commit))) {
             throw new Overtaken();
@@ -304,7 +318,10 @@ final class Archiver implements FeedConsumer {
         } catch (IOException e) {
             failures.increment();
             dropFailed = true;
-            LOG.warn("Cannot delete old files of {}; trying again in an hour: {}", archive.target(), e.toString());
+            LOG.warn(
+                    "Cannot delete old files of {}; trying again in an hour: {}",
+                    archive.target(),
+                    Failure.fileReason(e));
         }
     }
 
@@ -319,7 +336,7 @@ final class Archiver implements FeedConsumer {
                     throw ArchiveOptions.unusable(archive.target().toString(), e);
                 }
                 if (first) {
-                    LOG.warn("Cannot use {}; trying again: {}", archive.target(), e.toString());
+                    LOG.warn("Cannot use {}; trying again: {}", archive.target(), Failure.fileReason(e));
                 }
                 time.pause(RETRY);
             }

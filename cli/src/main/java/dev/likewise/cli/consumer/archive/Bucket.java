@@ -1,25 +1,35 @@
 package dev.likewise.cli.consumer.archive;
 
+import dev.likewise.cli.client.HttpProxy;
+import dev.likewise.cli.client.Trust;
+import dev.likewise.node.net.ConnectionFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A target in a bucket of S3, or of a server that speaks its protocol. The server must know {@code If-None-Match}. */
 final class Bucket implements Target {
@@ -32,25 +42,40 @@ final class Bucket implements Target {
     private final S3Client client;
     private final String bucket;
     private final String prefix;
+    private final Server server;
 
     /**
-     * @param prefix empty, or with a slash at its end
+     * How to reach the bucket.
+     *
+     * @param endpoint empty for Amazon S3
      * @param region if empty, the SDK looks for one, as it does for the credentials
      */
-    Bucket(String bucket, String prefix, Optional<URI> endpoint, Optional<String> region, boolean pathStyle)
-            throws IOException {
+    record Server(
+            Optional<URI> endpoint,
+            Optional<String> region,
+            boolean pathStyle,
+            Trust trust,
+            Optional<HttpProxy> proxy) {}
+
+    /** @param prefix empty, or with a slash at its end */
+    Bucket(String bucket, String prefix, Server server) throws IOException {
         this.bucket = bucket;
         this.prefix = prefix;
+        this.server = server;
+        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
+        server.proxy().ifPresent(chosen -> proxy.endpoint(URI.create("http://" + chosen)));
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .tlsTrustManagersProvider(server.trust()::managers)
+                        .proxyConfiguration(proxy.build()))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
-                .forcePathStyle(pathStyle)
+                .forcePathStyle(server.pathStyle())
                 // Many servers lack the newer checksums of S3. The archive has its own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create());
-        endpoint.ifPresent(builder::endpointOverride);
-        region.map(Region::of).ifPresent(builder::region);
+        server.endpoint().ifPresent(builder::endpointOverride);
+        server.region().map(Region::of).ifPresent(builder::region);
         client = call(builder::build);
     }
 
@@ -95,6 +120,19 @@ final class Bucket implements Target {
     }
 
     @Override
+    public List<String> topLevel() throws IOException {
+        ListObjectsV2Response page = call(() ->
+                client.listObjectsV2(list -> list.bucket(bucket).prefix(prefix).delimiter("/")));
+        return Stream.concat(
+                        page.contents().stream().map(S3Object::key),
+                        page.commonPrefixes().stream().map(CommonPrefix::prefix))
+                .map(key -> key.substring(prefix.length()))
+                // Web consoles create a folder as an empty object with the folder's name.
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    @Override
     public void delete(List<String> names) throws IOException {
         for (int from = 0; from < names.size(); from += DELETES_MAX) {
             List<ObjectIdentifier> some = names.subList(from, Math.min(names.size(), from + DELETES_MAX)).stream()
@@ -109,12 +147,58 @@ final class Bucket implements Target {
         }
     }
 
-    private static <T> T call(Supplier<T> request) throws IOException {
+    /** @throws IOException with the cause and the remedy as its message */
+    private <T> T call(Supplier<T> request) throws IOException {
         try {
             return request.get();
+        } catch (S3Exception e) {
+            throw new IOException(explain(e), e);
         } catch (SdkException | UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(explainClientError(e), e);
         }
+    }
+
+    private String explain(S3Exception e) {
+        AwsErrorDetails details = e.awsErrorDetails();
+        String code = Objects.requireNonNullElse(details.errorCode(), "");
+        String message = Objects.requireNonNullElse(details.errorMessage(), "");
+        String region = details.sdkHttpResponse()
+                .firstMatchingHeader("x-amz-bucket-region")
+                .orElse("REGION");
+        String remedy = switch (code) {
+            case "PermanentRedirect",
+                    "AuthorizationHeaderMalformed",
+                    "IllegalLocationConstraintException",
+                    "InvalidRegion" -> "the bucket is in another region, so give --s3-region " + region;
+            case "NoSuchBucket" -> "create the bucket " + bucket + ", or correct its name";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
+                "check the AWS credentials";
+            case "RequestTimeTooSkewed" -> "correct this machine's clock";
+            case "AccessDenied" ->
+                "the credentials need s3:GetObject and s3:ListBucket, and for archiving s3:PutObject and"
+                        + " s3:DeleteObject";
+            default -> e.statusCode() >= 500 ? "check the server's status" : "check the --s3 options and any proxy";
+        };
+        return "the server responded with status " + e.statusCode()
+                + (code.isEmpty() ? "" : " (" + code + ": " + message + ")") + ": " + remedy;
+    }
+
+    private String explainClientError(RuntimeException e) {
+        // The SDK lists every place where it has looked, in several hundred words.
+        String message = String.valueOf(e.getMessage());
+        if (message.startsWith("Unable to load credentials")) {
+            return "no AWS credentials were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile";
+        }
+        if (message.startsWith("Unable to load region")) {
+            return "no region is configured: give --s3-region";
+        }
+        boolean hostHasBucket = server.endpoint().isPresent() && !server.pathStyle();
+        ConnectionFailure.Kind kind = ConnectionFailure.of(e).kind();
+        boolean nameFailed = kind == ConnectionFailure.Kind.DNS || kind == ConnectionFailure.Kind.HOST_NAME;
+        return HttpProxy.explain(e, server.endpoint().map(URI::toString).orElse("Amazon S3"), server.proxy())
+                + (hostHasBucket && nameFailed
+                        ? ", or give --s3-path-style, as the bucket is part of the host name"
+                        : "");
     }
 
     @Override

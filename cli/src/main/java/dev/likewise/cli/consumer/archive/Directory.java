@@ -6,16 +6,24 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A target in a file system that has hard links. Only their owner can read the files. */
 record Directory(Path root) implements Target {
+    /** The name of a file while it is written: its final name, a random number, and a suffix. */
+    private static final Pattern PARTIAL = Pattern.compile("(.+)\\.[0-9]+\\.partial");
+
     Directory {
         root = root.toAbsolutePath().normalize();
     }
@@ -24,7 +32,6 @@ record Directory(Path root) implements Target {
     public boolean create(String name, byte[] bytes) throws IOException {
         Path file = root.resolve(name);
         make(file.getParent());
-        // The name begins like the file's. So the retention removes what a kill leaves.
         Path partial = Files.createTempFile(file.getParent(), file.getFileName() + ".", ".partial");
         try {
             Files.write(partial, bytes);
@@ -66,13 +73,27 @@ record Directory(Path root) implements Target {
     @Override
     public List<String> list(String folder) throws IOException {
         List<String> names = new ArrayList<>();
-        // Not Files.walk: it fails when another archiver removes a file meanwhile.
-        try (Stream<Path> entries = Files.list(root.resolve(folder))) {
-            for (Path entry : entries.toList()) {
-                String name = folder + "/" + entry.getFileName();
-                names.addAll(Files.isDirectory(entry) ? list(name) : List.of(name));
-            }
-            return names;
+        for (Path entry : entries(root.resolve(folder))) {
+            String name = folder + "/" + entry.getFileName();
+            names.addAll(Files.isDirectory(entry) ? list(name) : List.of(name));
+        }
+        return names;
+    }
+
+    /** Leaves out what does not make a directory somebody's: {@code lost+found}, and files that are being written. */
+    @Override
+    public List<String> topLevel() throws IOException {
+        return entries(root).stream()
+                .map(entry -> entry.getFileName().toString())
+                .filter(name ->
+                        !name.equals("lost+found") && !PARTIAL.matcher(name).matches())
+                .toList();
+    }
+
+    // Not Files.walk: it fails when another archiver removes a file meanwhile.
+    private static List<Path> entries(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.toList();
         } catch (NoSuchFileException missing) {
             return List.of();
         } catch (UncheckedIOException e) {
@@ -82,14 +103,28 @@ record Directory(Path root) implements Target {
 
     @Override
     public void delete(List<String> names) throws IOException {
-        for (String name : names) {
-            try {
-                for (Path path = root.resolve(name); !path.equals(root); path = path.getParent()) {
-                    Files.deleteIfExists(path);
+        Set<Path> files = names.stream().map(root::resolve).collect(Collectors.toSet());
+        for (Path folder : files.stream().map(Path::getParent).distinct().toList()) {
+            for (Path entry : entries(folder)) {
+                Matcher partial = PARTIAL.matcher(entry.getFileName().toString());
+                if (files.contains(partial.matches() ? folder.resolve(partial.group(1)) : entry)) {
+                    Files.deleteIfExists(entry);
                 }
-            } catch (DirectoryNotEmptyException stays) {
-                // A folder goes with its last file.
             }
+            prune(folder);
+        }
+    }
+
+    /** Removes a folder with its last file. A symbolic link to a folder is the operator's, and stays. */
+    private void prune(Path folder) throws IOException {
+        try {
+            for (Path path = folder;
+                    !path.equals(root) && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+                    path = path.getParent()) {
+                Files.deleteIfExists(path);
+            }
+        } catch (DirectoryNotEmptyException stays) {
+            // It has other files.
         }
     }
 

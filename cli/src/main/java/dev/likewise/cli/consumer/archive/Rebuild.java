@@ -22,21 +22,17 @@ public record Rebuild(MergedRegisters registers) {
     /**
      * Reads and checks all files that the rebuild needs.
      *
+     * @param target is closed afterwards
      * @param until if present, later commits are left out
      * @param note is told what the archive has
      * @return when the last commit was made
      * @throws Failure if a file is missing or damaged, or if the archive has no complete export
      */
-    public Instant read(
-            String place,
-            ArchiveOptions access,
-            Optional<Instant> until,
-            Consumer<String> note,
-            Consumer<String> progress) {
-        try (Target target = access.open(place)) {
+    public Instant read(Target target, Optional<Instant> until, Consumer<String> note, Consumer<String> progress) {
+        try (target) {
             return read(new Archive(target), until, note, progress);
         } catch (IOException e) {
-            throw ArchiveOptions.unusable(place, e);
+            throw ArchiveOptions.unusable(target.toString(), e);
         }
     }
 

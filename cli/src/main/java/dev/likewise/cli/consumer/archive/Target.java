@@ -8,7 +8,7 @@ import java.util.Optional;
  * The place of an archive's files. A file never changes. Names are relative, with slashes. All methods block. Several
  * processes may use one target.
  */
-interface Target extends AutoCloseable {
+public interface Target extends AutoCloseable {
     /**
      * Writes a file, unless the name is taken. The file appears whole or not at all, and is durable on return. After an
      * exception it may exist.
@@ -23,7 +23,10 @@ interface Target extends AutoCloseable {
     /** The names of all files below a folder, in any order. */
     List<String> list(String folder) throws IOException;
 
-    /** Deletes those of the files that exist. */
+    /** The names of the files and folders at the top level, in any order. Of more than 1,000, any 1,000. */
+    List<String> topLevel() throws IOException;
+
+    /** Deletes those of the files that exist, and what an interrupted {@link #create} of them has left. */
     void delete(List<String> names) throws IOException;
 
     @Override

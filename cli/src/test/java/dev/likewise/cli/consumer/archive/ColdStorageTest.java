@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.Main;
+import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.MergedRegisters;
@@ -93,12 +94,13 @@ class ColdStorageTest {
         if (kind.equals("S3")) {
             options = closing(new S3Server(dir.resolve("s3"))).options();
             place = "s3://cold/some/prefix";
-            target = closing(access().open(place));
+            target = closing(openPlace());
         }
     }
 
-    private ArchiveOptions access() {
-        return CommandLine.populateCommand(new ArchiveOptions(), options.toArray(String[]::new));
+    private Target openPlace() {
+        return CommandLine.populateCommand(new ArchiveOptions(), options.toArray(String[]::new))
+                .open(place, Trust.USUAL, Map.of());
     }
 
     @AfterEach
@@ -224,6 +226,8 @@ class ColdStorageTest {
         tap(us);
         catchUp(us);
         List<String> first = target.list("exports");
+        String foreign = "exports/orders/000000000000.csv";
+        target.create(foreign, new byte[] {1});
         Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
         Clock tomorrow = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
         List<RunningArchiver> both = Stream.generate(
@@ -243,6 +247,11 @@ class ColdStorageTest {
         awaitArchived(us);
         assertThat(first).isNotEmpty();
         patiently().untilAsserted(() -> assertThat(target.list("exports")).doesNotContainAnyElementsOf(first));
+        assertThat(target.read(foreign)).isPresent();
+
+        place = place.substring(0, place.lastIndexOf('/'));
+        assertThatThrownBy(new Archive(closing(openPlace()))::prepare)
+                .hasMessageContaining("is not empty and is not an archive");
     }
 
     /** Its export would take out of the archive what only the other side of the cut has. */
@@ -353,6 +362,26 @@ class ColdStorageTest {
     }
 
     @Test
+    void anArchiverDeletesNothingBeforeANodeHasConfirmedTheCluster() throws IOException {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        catchUp(us);
+        exportAfter(us, 2);
+        List<String> before = target.list("exports");
+        Schedule forgetful = new Schedule(USUAL.flushEvery(), USUAL.exportEvery(), Duration.ZERO);
+        Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
+        stop(us);
+
+        try (RunningArchiver archiver = new RunningArchiver(target, forgetful, later, Fault.NONE, us)) {
+            patiently().until(() -> archiver.metric("consumer.failures") >= 2);
+        }
+
+        assertThat(target.list("exports"))
+                .containsExactlyInAnyOrderElementsOf(before)
+                .hasSize(2);
+    }
+
+    @Test
     void aForgottenUserLeavesTheFilesAfterAnExportAndTheRetention() throws IOException {
         Forum us = start(Forum.config("old", "us", dir.resolve("us"))
                 .with("tap-age-limit", "0ms")
@@ -449,6 +478,11 @@ class ColdStorageTest {
             }
 
             @Override
+            public List<String> topLevel() throws IOException {
+                return target.topLevel();
+            }
+
+            @Override
             public void delete(List<String> names) throws IOException {
                 target.delete(names);
             }
@@ -514,7 +548,7 @@ class ColdStorageTest {
         Set<DumpLine> lines = new HashSet<>();
         try (MergedRegisters registers =
                 MergedRegisters.in(Files.createTempDirectory(dir, "fold").resolve("db"))) {
-            new Rebuild(registers).read(place, access(), until, note -> {}, progress -> {});
+            new Rebuild(registers).read(openPlace(), until, note -> {}, progress -> {});
             registers.writeTo(lines::add);
         }
         return lines;

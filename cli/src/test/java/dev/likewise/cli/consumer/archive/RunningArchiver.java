@@ -107,6 +107,11 @@ final class RunningArchiver implements AutoCloseable {
         }
 
         @Override
+        public List<String> topLevel() throws IOException {
+            return real.topLevel();
+        }
+
+        @Override
         public void delete(List<String> names) throws IOException {
             fault.at("delete", false);
             real.delete(names);

@@ -57,7 +57,7 @@ export const commands = {
 function words(fault) {
   let line = "";
   if (fault.state === "cut") line += " --cut";
-  if (fault.delay_ms) line += " --delay " + fault.delay_ms;
+  if (fault.delay_ms) line += ` --delay ${fault.delay_ms}ms`;
   if (fault.loss) line += " --loss " + fault.loss;
   if (fault.direction !== "both") line += " --one-way " + fault.direction;
   if (fault.for_ms) line += ` --for ${fault.for_ms / 1000}s`;

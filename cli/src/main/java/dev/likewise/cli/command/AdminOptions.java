@@ -1,0 +1,89 @@
+package dev.likewise.cli.command;
+
+import dev.likewise.cli.client.AdminClient;
+import dev.likewise.cli.client.CellNodes;
+import dev.likewise.cli.client.Who;
+import dev.likewise.cli.shell.Failure;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The mixin of a {@link ClientCommand} that calls the admin port. The command closes the clients. Methods throw {@link
+ * Failure} for wrong options.
+ */
+public final class AdminOptions {
+    private static final String TOKEN_VARIABLE = "LIKEWISE_ADMIN_TOKEN_FILE";
+
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec mixee;
+
+    @Option(
+            names = "--admin",
+            paramLabel = "URL",
+            description = "A node's admin address; repeatable. Default: LIKEWISE_ADMIN, else http://127.0.0.1:7080.")
+    List<String> urls = new ArrayList<>();
+
+    @Option(
+            names = "--admin-token-file",
+            paramLabel = "FILE",
+            description = "A file with the token for admin ports. Default: LIKEWISE_ADMIN_TOKEN_FILE.")
+    Path tokenFile;
+
+    /** A client for each address. */
+    List<AdminClient> clients() {
+        return Port.ADMIN.resolve(urls, ClientCommand.of(mixee).shell.environment()).stream()
+                .map(url -> client(url, !isChosen()))
+                .toList();
+    }
+
+    /**
+     * The client of a command that calls only one node.
+     *
+     * @param why starts the error message if several nodes are given
+     */
+    AdminClient onlyClient(String why) {
+        List<AdminClient> nodes = clients();
+        if (nodes.size() > 1) {
+            throw Failure.usage(why + ": give --admin once");
+        }
+        return nodes.get(0);
+    }
+
+    /** A client for each address from the option or the environment, without the default. */
+    public List<AdminClient> chosen() {
+        return isChosen() ? clients() : List.of();
+    }
+
+    /** A client for an address from another source, such as the cell map. */
+    AdminClient clientOf(URI url) {
+        return client(url, false);
+    }
+
+    /** A node of each cell, beginning with this one. All cells must have the same admin token. */
+    CellNodes cellsAround(AdminClient node) {
+        return CellNodes.around(node, this::clientOf);
+    }
+
+    private AdminClient client(URI url, boolean assumed) {
+        ClientCommand command = ClientCommand.of(mixee);
+        Optional<String> token = tokenFile != null
+                ? Optional.of(TokenOption.read("--admin-token-file", tokenFile))
+                : command.variable(TOKEN_VARIABLE).map(file -> TokenOption.read(TOKEN_VARIABLE, Path.of(file.trim())));
+        Who who = new Who(Optional.empty(), token, Optional.empty());
+        AdminClient node =
+                new AdminClient(url, assumed, who, command.trust(), command.callTimeout(), command.output()::detail);
+        command.closeAtEnd(node::close);
+        return node;
+    }
+
+    private boolean isChosen() {
+        return !urls.isEmpty()
+                || ClientCommand.of(mixee).variable("LIKEWISE_ADMIN").isPresent();
+    }
+}

@@ -1,5 +1,6 @@
 package dev.likewise.cli.consumer.kafka;
 
+import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
 import java.io.Reader;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.SslConfigs;
 import picocli.CommandLine.Option;
 
 /** The options that say how to reach Kafka. A command takes them in with {@code @Mixin}. */
@@ -31,9 +33,10 @@ public final class KafkaOptions {
      * The settings for a producer, a consumer or an admin client. Each call returns a new map. The caller puts in the
      * settings that it depends on, so the file cannot change those.
      *
+     * @param trust applies to brokers with TLS, unless the file configures a trust store
      * @throws Failure if the file cannot be read, or if no broker is named
      */
-    public Map<String, Object> settings() {
+    public Map<String, Object> settings(Trust trust) {
         Map<String, Object> settings = new HashMap<>();
         // Else the client sends its own metrics to brokers that ask for them.
         settings.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, "false");
@@ -42,10 +45,15 @@ public final class KafkaOptions {
             try (Reader reader = Files.newBufferedReader(file)) {
                 properties.load(reader);
             } catch (IOException e) {
-                throw Failure.usage(
-                        "--kafka-config: cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+                throw Failure.unreadable("--kafka-config", file, e);
             }
             properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
+        }
+        if (settings.keySet().stream().noneMatch(name -> name.startsWith("ssl.truststore."))) {
+            trust.withPublicAuthorities().pem().ifPresent(pem -> {
+                settings.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
+                settings.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem);
+            });
         }
         if (bootstrap != null) {
             settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrap);

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -92,7 +91,9 @@ final class Sink implements AutoCloseable {
         } catch (KafkaException e) {
             ledger.close();
             throw Failure.usage(
-                    "Kafka's client cannot start (" + reason(e) + "): check --bootstrap and --kafka-config", e);
+                    "Kafka's client cannot start (" + KafkaErrors.explain(e, settings)
+                            + "): check --bootstrap and --kafka-config",
+                    e);
         }
     }
 
@@ -191,27 +192,18 @@ final class Sink implements AutoCloseable {
 
     /** At the start, a refusal is a mistake in the settings. Later somebody has changed the broker, and may undo it. */
     private void failed(RuntimeException e) {
-        boolean refused = causes(e)
+        boolean refused = KafkaErrors.causes(e)
                 .anyMatch(cause -> cause instanceof AuthenticationException || cause instanceof AuthorizationException);
         if (refused && !hasWorked) {
-            throw Failure.refused("Kafka refuses this sink (" + reason(e)
+            throw Failure.refused("Kafka refuses this sink (" + KafkaErrors.explain(e, settings)
                     + "): check --kafka-config, and the rights that docs/kafka.md lists");
         }
         if (e instanceof ConfigException) {
             throw Failure.usage("--kafka-config: " + e.getMessage(), e);
         }
         failures.increment();
-        LOG.warn("Kafka fails; beginning again: {}", reason(e));
+        LOG.warn("Kafka fails; beginning again: {}", KafkaErrors.explain(e, settings));
         time.pause(RETRY_PAUSE);
-    }
-
-    private static Stream<Throwable> causes(Throwable e) {
-        return Stream.iterate(e, cause -> cause != null, Throwable::getCause);
-    }
-
-    private static String reason(Throwable e) {
-        Throwable root = causes(e).reduce((outer, inner) -> inner).orElseThrow();
-        return root.getClass().getSimpleName() + ": " + root.getMessage();
     }
 
     @Override

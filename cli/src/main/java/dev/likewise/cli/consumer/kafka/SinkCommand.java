@@ -114,7 +114,7 @@ public final class SinkCommand extends BaseCommand {
             Topics topics = new Topics(topic, partitions, Optional.ofNullable(replicas));
             // A directory of its own, because the sink may clear it.
             Path ledger = data.resolve("kafka");
-            try (Sink sink = new Sink(kafka.settings(), topics, ledger, spreadAbove, shell.time(), meters)) {
+            try (Sink sink = new Sink(kafka.settings(trust()), topics, ledger, spreadAbove, shell.time(), meters)) {
                 sink.run(follower);
             }
         }

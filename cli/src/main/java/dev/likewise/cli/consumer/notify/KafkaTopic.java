@@ -2,6 +2,7 @@ package dev.likewise.cli.consumer.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.likewise.cli.consumer.kafka.KafkaErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,7 +88,7 @@ final class KafkaTopic implements Way {
         } catch (InterruptException e) {
             throw e;
         } catch (ExecutionException | RuntimeException e) {
-            entries.get(0).report().failed(e.getCause() == null ? e.toString() : e + ": " + e.getCause());
+            entries.get(0).report().failed(KafkaErrors.explain(e, settings));
             // The transaction may have been committed or not. A new producer ends it, and reads the number again.
             disconnect();
             return false;

@@ -5,10 +5,9 @@ import dev.likewise.cli.consumer.Follower;
 import dev.likewise.cli.consumer.kafka.KafkaOptions;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
+import dev.likewise.node.config.Units;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,14 +44,8 @@ public final class NotifyCommand extends ConsumerCommand {
             description = "The directory for its copy of the likes, and for messages that wait.")
     Path data;
 
-    @Option(names = "--webhook", paramLabel = "URL", description = "Post each message to this URL.")
-    String webhook;
-
-    @Option(
-            names = "--secret-file",
-            paramLabel = "FILE",
-            description = "The webhook's secret: whsec_ and base64. With several lines, each secret signs.")
-    Path secretFile;
+    @Mixin
+    WebhookOptions webhook;
 
     @Mixin
     KafkaOptions kafka = new KafkaOptions();
@@ -157,7 +150,7 @@ public final class NotifyCommand extends ConsumerCommand {
 
     private static <T extends Comparable<T>> void checkRange(String option, T value, T least, T most, String expected) {
         if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-            Object shown = value instanceof Duration time ? time.toSeconds() + "s" : value;
+            Object shown = value instanceof Duration time ? Units.DURATION.format(time.toMillis()) : value;
             throw Failure.usage(option + ": " + shown + " (expected: " + expected + ")");
         }
     }
@@ -173,32 +166,22 @@ public final class NotifyCommand extends ConsumerCommand {
     }
 
     private void open(List<Way> ways, Clock clock) {
-        if ((webhook == null) != (secretFile == null)) {
-            throw Failure.usage("--webhook and --secret-file belong together: give both");
-        }
-        if (webhook != null) {
-            ways.add(new Webhook(webhookUrl(), trust(), Webhook.secrets(secretFile), clock, Way.FIRST_PAUSE));
+        rejectUnless(
+                webhook.isGiven(),
+                "without --webhook",
+                "--webhook-header",
+                "--webhook-headers-file",
+                "--webhook-basic-auth-file");
+        rejectUnless(kafka.isGiven(), "without --bootstrap", "--topic");
+        if (webhook.isGiven()) {
+            ways.add(webhook.open(trust(), shell.environment(), clock, Way.FIRST_PAUSE));
         }
         if (kafka.isGiven()) {
-            ways.add(new KafkaTopic(kafka.settings(), topic));
+            ways.add(new KafkaTopic(kafka.settings(trust()), topic));
         }
         if (ways.isEmpty()) {
             throw Failure.usage("messages have no way out: give --webhook, --bootstrap, or both");
         }
-    }
-
-    /** The message does not repeat the URL, because its path may be a secret. */
-    private URI webhookUrl() {
-        try {
-            URI url = new URI(new URI(webhook).toASCIIString());
-            boolean isWeb = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            if (isWeb && url.getHost() != null && url.getRawUserInfo() == null) {
-                return url;
-            }
-        } catch (URISyntaxException e) {
-            // The message below says what is expected.
-        }
-        throw Failure.usage("--webhook: not usable (expected: https://HOST/PATH or http://HOST/PATH, without a user)");
     }
 
     private Notifier.Reading reading(Follower follower) {

@@ -2,13 +2,18 @@ package dev.likewise.cli.consumer.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.likewise.cli.client.HttpAnswer;
-import dev.likewise.cli.client.HttpCall;
-import dev.likewise.cli.client.HttpPool;
+import dev.likewise.cli.client.HttpProxy;
 import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
-import java.net.URI;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,7 +21,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -37,17 +46,34 @@ final class Webhook implements Way {
     private static final int SECRET_BYTES_MIN = 24;
     private static final int SECRET_BYTES_MAX = 64;
 
-    private final HttpPool pool;
-    private final String target;
+    /** How long a response body may take after the status line, before its connection is closed instead of reused. */
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * Where and how requests are sent.
+     *
+     * @param request has the URL and the user's headers; it is only copied
+     */
+    record Endpoint(HttpRequest.Builder request, Trust trust, Optional<HttpProxy> proxy) {}
+
+    private record Head(int statusCode, HttpHeaders headers) {}
+
+    private final Endpoint endpoint;
+    private final HttpClient client;
     private final List<SecretKeySpec> secrets;
     private final InstantSource clock;
     private final Duration firstPause;
     private final ScheduledThreadPoolExecutor threads;
 
-    Webhook(URI url, Trust trust, List<SecretKeySpec> secrets, InstantSource clock, Duration firstPause) {
-        this.pool = new HttpPool(URI.create(url.getScheme() + "://" + url.getRawAuthority()), trust);
-        this.target = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+    Webhook(Endpoint endpoint, List<SecretKeySpec> secrets, InstantSource clock, Duration firstPause) {
+        this.endpoint = endpoint;
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(endpoint.trust().context());
+        endpoint.proxy()
+                .map(proxy -> ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())))
+                .ifPresent(builder::proxy);
+        this.client = builder.build();
         this.secrets = secrets;
         this.clock = clock;
         this.firstPause = firstPause;
@@ -77,8 +103,7 @@ final class Webhook implements Way {
                 return secrets;
             }
         } catch (IOException e) {
-            throw Failure.usage(
-                    "--secret-file: cannot read " + file + " (" + Failure.fileReason(e) + "): check its name", e);
+            throw Failure.unreadable("--secret-file", file, e);
         } catch (IllegalArgumentException e) {
             // The message below says what is expected.
         }
@@ -123,37 +148,82 @@ final class Webhook implements Way {
         threads.execute(() -> attempt(delivery, report, 1));
     }
 
-    // Nobody waits for a retry: it tells the report how it has ended.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void attempt(Delivery delivery, Report report, int attempt) {
         long pauseMillis = Way.pause(firstPause, attempt).toMillis();
         try {
-            HttpAnswer answer = pool.send(call(delivery), TIMEOUT);
-            if (answer.isSuccess()) {
+            Head response = post(delivery);
+            if (response.statusCode() / 100 == 2) {
                 report.delivered(delivery);
                 return;
             }
-            report.failed("the receiver answers " + answer.status());
-            pauseMillis = Math.max(pauseMillis, retryAfterMillis(answer));
-        } catch (IOException | RuntimeException e) {
-            report.failed(e.toString());
+            report.failed(explain(response.statusCode()));
+            pauseMillis = Math.max(pauseMillis, retryAfterMillis(response));
+        } catch (ExecutionException | RuntimeException e) {
+            report.failed(HttpProxy.explain(e, "the receiver", endpoint.proxy()));
+        } catch (InterruptedException e) {
+            // The webhook is closed. The outbox still has the delivery.
+            Thread.currentThread().interrupt();
+            return;
         }
         threads.schedule(() -> attempt(delivery, report, attempt + 1), pauseMillis, TimeUnit.MILLISECONDS);
     }
 
-    /** Each attempt has its own time, because receivers refuse old signatures. */
-    private HttpCall call(Delivery delivery) {
-        long second = clock.instant().getEpochSecond();
-        return new HttpCall("POST", target)
-                .withHeader("webhook-id", delivery.id())
-                .withHeader("webhook-timestamp", Long.toString(second))
-                .withHeader("webhook-signature", signatures(secrets, delivery.id(), second, delivery.json()))
-                .withHeader("User-Agent", "likewise")
-                .withJson(delivery.json());
+    /** Returns the status line and the headers. A body that is slow or broken does not change the result. */
+    private Head post(Delivery delivery) throws ExecutionException, InterruptedException {
+        CompletableFuture<Head> head = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<Void>> exchange = client.sendAsync(request(delivery), response -> {
+            head.complete(new Head(response.statusCode(), response.headers()));
+            return BodySubscribers.discarding();
+        });
+        CountDownLatch ended = new CountDownLatch(1);
+        exchange.whenComplete((response, failure) -> {
+            if (failure != null) {
+                head.completeExceptionally(failure);
+            } else {
+                // The client does not call the body handler if a proxy demands credentials for a tunnel.
+                head.complete(new Head(response.statusCode(), response.headers()));
+            }
+            ended.countDown();
+        });
+        try {
+            Head response = head.get();
+            ended.await(BODY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return response;
+        } finally {
+            exchange.cancel(true);
+        }
     }
 
-    private static long retryAfterMillis(HttpAnswer answer) {
-        return answer.header("Retry-After")
+    /** Each attempt has its own time, because receivers refuse old signatures. */
+    private HttpRequest request(Delivery delivery) {
+        long second = clock.instant().getEpochSecond();
+        return endpoint.request()
+                .copy()
+                .timeout(TIMEOUT)
+                .header("webhook-id", delivery.id())
+                .header("webhook-timestamp", Long.toString(second))
+                .header("webhook-signature", signatures(secrets, delivery.id(), second, delivery.json()))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(delivery.json()))
+                .build();
+    }
+
+    private String explain(int status) {
+        String remedy = switch (status) {
+            case 301, 302, 303, 307, 308 -> ": redirects are not followed, so give the final URL";
+            case 401, 403 -> ": check the credentials, the signing secret and the clocks";
+            case 404, 405 -> ": check the path of the URL";
+            case 407 -> ": put the proxy's user and password into its URL";
+            default -> "";
+        };
+        return "the receiver"
+                + endpoint.proxy().map(proxy -> " or the proxy " + proxy).orElse("") + " responded with status "
+                + status + remedy;
+    }
+
+    private static long retryAfterMillis(Head response) {
+        return response.headers()
+                .firstValue("Retry-After")
                 .filter(seconds -> seconds.matches("[0-9]{1,9}"))
                 .map(seconds -> Math.min(Long.parseLong(seconds) * 1000, RETRY_AFTER_MAX.toMillis()))
                 .orElse(0L);
@@ -162,6 +232,5 @@ final class Webhook implements Way {
     @Override
     public void close() {
         threads.shutdownNow();
-        pool.close();
     }
 }

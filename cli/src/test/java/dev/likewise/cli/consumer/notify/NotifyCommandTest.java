@@ -117,7 +117,7 @@ class NotifyCommandTest {
                         notify,
                         () -> receiver.calls.stream()
                                 .anyMatch(call -> call.body().contains("bob")));
-                awaitThat(notify, () -> notify.log().contains("the receiver answers 503"));
+                awaitThat(notify, () -> notify.log().contains("the receiver responded with status 503"));
             }
             receiver.status = call -> 204;
             String metrics = "127.0.0.1:" + FreePorts.next();
@@ -129,7 +129,9 @@ class NotifyCommandTest {
                 assertThat(metricsIn(Files.readString(Path.of("../docker/prometheus/rules/notify.yml"))))
                         .isNotEmpty()
                         .isSubsetOf(shown);
-                assertThat(notify.log()).contains("the receiver answers 503").doesNotContain("alice", "team=");
+                assertThat(notify.log())
+                        .contains("the receiver responded with status 503")
+                        .doesNotContain("alice", "team=");
             }
 
             assertThat(receiver.calls.stream().map(Receiver.Call::body).distinct())
@@ -151,7 +153,7 @@ class NotifyCommandTest {
                 "--webhook http://127.0.0.1:9 --secret-file none|--secret-file: cannot read none (no such file)",
                 "--off-file none|--off-file: cannot use none (no such file)",
                 "--limit 1|--limit: 1 (expected: 2 to 1000)",
-                "--hold 2h|--hold: 7200s (expected: at most 1h)",
+                "--hold 2h|--hold: 2h (expected: at most 1h)",
                 "--first-milestone 0|--first-milestone: 0 (expected: at least 2)"
             })
     void wrongUseEndsItBeforeItMakesItsDirectory(String options, String sentence) {

@@ -8,11 +8,13 @@ import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.consumer.notify.Receiver.Call;
 import dev.likewise.cli.shell.Failure;
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -40,8 +42,7 @@ class WebhookTest {
         Path secrets = Files.writeString(dir.resolve("secrets"), KNOWN_SECRET + "\n\n" + Receiver.SECRET + "\n");
         AtomicLong second = new AtomicLong();
         webhook = new Webhook(
-                receiver.url(),
-                Trust.USUAL,
+                new Webhook.Endpoint(HttpRequest.newBuilder(receiver.url()), Trust.USUAL, Optional.empty()),
                 Webhook.secrets(secrets),
                 () -> Instant.ofEpochSecond(second.incrementAndGet()),
                 Duration.ofMillis(5));
@@ -77,7 +78,7 @@ class WebhookTest {
                         && call.body().equals(delivery(1).json())
                         && call.target().equals("/hook/?team=a%20b"));
         assertThat(receiver.calls).extracting(Call::timestamp).doesNotHaveDuplicates();
-        assertThat(reports.failures).hasSize(4).contains("the receiver answers 500");
+        assertThat(reports.failures).hasSize(4).contains("the receiver responded with status 500");
     }
 
     @Test

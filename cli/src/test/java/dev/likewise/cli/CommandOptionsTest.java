@@ -1,0 +1,219 @@
+package dev.likewise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.likewise.cli.FakeNode.Reply;
+import dev.likewise.cli.shell.ExitCode;
+import dev.likewise.testkit.Slow;
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Every command accepts exactly the connection options that it uses. */
+class CommandOptionsTest {
+    private static final String ADMIN = "--admin --admin-token-file --ca-file --timeout";
+    private static final String URL = "--url --ca-file --timeout";
+    private static final String TOKEN = URL + " --token-file";
+    private static final String USER = TOKEN + " --user";
+    private static final String ID = "019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11";
+    private static final List<String> ALL = List.of((ADMIN + " " + USER).split(" "));
+
+    /** @param arguments with which the command calls a node; {@code null} if it calls none, or only after Kafka */
+    record Use(String command, String options, String arguments) {
+        Set<String> accepted() {
+            return ALL.stream().filter(List.of(options.split(" "))::contains).collect(Collectors.toSet());
+        }
+    }
+
+    private static final List<Use> USES = List.of(
+            new Use("like", USER, "p"),
+            new Use("unlike", USER, "p"),
+            new Use("count", USER, "p"),
+            new Use("liked", USER, "p"),
+            new Use("likers", USER, "p"),
+            new Use("likes", USER, ""),
+            new Use("view", USER, "p"),
+            new Use("comment", USER, "p text"),
+            new Use("comments", USER, "p"),
+            new Use("vector", USER, "p"),
+            new Use("compare", USER, "p --url NODE"),
+            new Use("explain", TOKEN, "p u"),
+            new Use("changes", TOKEN, ""),
+            new Use("notify", TOKEN, "--data DIR/notify --webhook NODE --secret-file DIR/secret"),
+            new Use("archive", TOKEN, "--to DIR/archive"),
+            new Use("sink kafka", TOKEN, null),
+            new Use("replay", URL, "DIR/taps.csv"),
+            new Use("trending", ADMIN + " " + TOKEN, ""),
+            new Use("export", ADMIN + " " + TOKEN, "--scratch DIR"),
+            new Use("moderate", ADMIN + " " + USER, ""),
+            new Use("doctor", ADMIN + " " + URL, "--data DIR/node"),
+            new Use("wait", ADMIN, "--converged --admin NODE"),
+            new Use("link", ADMIN, "eu --cut"),
+            new Use("audit", ADMIN, ""),
+            new Use("status", ADMIN, ""),
+            new Use("peers", ADMIN, ""),
+            new Use("members", ADMIN, ""),
+            new Use("cells", ADMIN, ""),
+            new Use("cells urls", ADMIN, "a http://a:7080"),
+            new Use("cells divide", ADMIN, "--into b --cell-url http://b:7080"),
+            new Use("cells division", ADMIN, ""),
+            new Use("cells give-up", ADMIN, ""),
+            new Use("retire", ADMIN, "eu/eu-1/0a"),
+            new Use("forget", ADMIN + " --user", "--user u"),
+            new Use("void", ADMIN, "--users DIR/token"),
+            new Use("backup", ADMIN, "name"),
+            new Use("import", ADMIN, "DIR/taps.csv"),
+            new Use("token", "--user", null),
+            new Use("node", "", null),
+            new Use("gateway", "", null),
+            new Use("dev", "", null),
+            new Use("demo", "", null),
+            new Use("sink", "", null),
+            new Use("restore", "", null),
+            new Use("salvage", "", null),
+            new Use("completion", "", null));
+
+    @TempDir
+    Path dir;
+
+    private static Stream<CommandLine> below(CommandLine parent) {
+        return parent.getSubcommands().values().stream().flatMap(one -> Stream.concat(Stream.of(one), below(one)));
+    }
+
+    /** A new command fails this test until it has a row above, which the next test then proves. */
+    @Test
+    void everyCommandDeclaresOnlyTheConnectionOptionsThatItUses() {
+        Map<String, Set<String>> declared = new TreeMap<>();
+        below(HelpTest.commandLine())
+                .map(CommandLine::getCommandSpec)
+                .forEach(spec -> declared.put(
+                        spec.qualifiedName().replace("likewise ", ""),
+                        ALL.stream().filter(spec.optionsMap()::containsKey).collect(Collectors.toSet())));
+
+        assertThat(declared).isEqualTo(USES.stream().collect(Collectors.toMap(Use::command, Use::accepted)));
+    }
+
+    static Stream<Arguments> addresses() {
+        return USES.stream()
+                .filter(use -> use.arguments() != null)
+                .flatMap(use -> Stream.of("--url", "--admin")
+                        .filter(use.accepted()::contains)
+                        .map(address -> Arguments.of(use, address)));
+    }
+
+    @Slow
+    @ParameterizedTest
+    @MethodSource("addresses")
+    void everyAcceptedAddressIsCalledWithItsToken(Use use, String address) throws IOException {
+        Files.writeString(dir.resolve("token"), "the-token");
+        Files.writeString(dir.resolve("secret"), "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
+        Files.writeString(dir.resolve("taps.csv"), "ts_ms,user,post,action\n1,u,p,like\n");
+        String token = address.equals("--url") ? "--token-file" : "--admin-token-file";
+        boolean hasToken = use.accepted().contains(token);
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (FakeNode node = new FakeNode("us")) {
+            node.answering(request -> {
+                seen.add(String.valueOf(request.header("Authorization")));
+                return Reply.problem(403, "no");
+            });
+            String line = use.command() + " " + use.arguments() + " " + address + " NODE"
+                    + (hasToken ? " " + token + " DIR/token" : "");
+
+            CommandRun run = CommandRun.of(line.replace("NODE", node.url())
+                    .replace("DIR", dir.toString())
+                    .split(" +"));
+
+            assertThat(seen).as(run.toString()).contains(hasToken ? "Bearer the-token" : "null");
+        }
+    }
+
+    @Slow
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "forget --user u --yes --url NODE | has no option '--url': it uses the admin port, so give --admin",
+                "import likes.csv --url=NODE | has no option '--url': it uses the admin port, so give --admin",
+                "--url NODE forget --user u --yes | forget has no option '--url'",
+                "retire r --token-file t | it uses the admin port, so give --admin-token-file",
+                "count p --admin NODE | has no option '--admin': it uses the public port, so give --url",
+                "export --user ann --url NODE | export has no option '--user'",
+                "node --cluster c --region r --name n --data d --url NODE | url",
+                "cells -qv --admin NODE give-up | --quiet must come after 'give-up'",
+                "like p --user u --token-file t --url NODE | --user has no effect with --token-file",
+                "moderate --admin NODE --token-file t | --admin is for the admin port and --token-file for the public",
+                "moderate --admin NODE --dry-run | --dry-run has no effect without --set",
+                "moderate " + ID + " --set deleted --all --admin NODE | --all has no effect with --set",
+                "link eu --heal --for 1s --admin NODE | --for has no effect with --heal",
+                "vector p --for 1s --url NODE | --for has no effect without --watch",
+                "trending --every 1s --url NODE | --every has no effect without --watch",
+                "changes --every 1s --url NODE | --every has no effect without --follow",
+                "replay f --settle 1s --url NODE | --settle has no effect without --verify",
+                "salvage d --yes | --yes has no effect without --remove",
+                "restore a/b --backup-dir c --data d | --backup-dir has no effect",
+                "doctor --admin-token-file t | --admin-token-file has no effect without --admin",
+                "import f --s3-region r --admin NODE | --s3-region has no effect without an s3:// archive",
+                "archive --to d --s3-path-style --url NODE | --s3-path-style has no effect without an s3:// archive",
+                "notify --data d --bootstrap k:1 --webhook-header a:b | --webhook-header has no effect without --webhook"
+            })
+    void anOptionThatWouldBeIgnoredIsRejectedBeforeAnyRequest(String line, String error) {
+        try (FakeNode node = new FakeNode("us")) {
+            CommandRun run = CommandRun.of(line.replace("NODE", node.url()).split(" "));
+
+            assertThat(run.err()).contains(error);
+            assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+            assertThat(node.requests()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--admin NODE cells give-up", "cells --admin NODE give-up"})
+    void anAddressBeforeASubcommandIsUsedByIt(String line) {
+        try (FakeNode node = new FakeNode("us")) {
+            CommandRun.of(line.replace("NODE", node.url()).split(" "));
+
+            assertThat(node.requests()).isNotEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "LIKEWISE_URL | forget --user u --yes | give --admin, or set LIKEWISE_ADMIN too",
+                "LIKEWISE_ADMIN | unlike p --user u | give --url, or set LIKEWISE_URL too"
+            })
+    void theDefaultAddressIsNotUsedWhenTheEnvironmentNamesTheOtherPort(String variable, String line, String remedy) {
+        CommandRun run = CommandRun.with(Map.of(variable, "127.0.0.2:1"), line.split(" "));
+
+        assertThat(run.err()).contains(variable + " is set", remedy);
+        assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void aUserOnTheCommandLineOverridesATokenInTheEnvironment() {
+        try (FakeNode node = new FakeNode("us")) {
+            CommandRun.with(Map.of("LIKEWISE_TOKEN", "of.ann"), "like", "p", "--user", "bob", "--url", node.url());
+
+            assertThat(node.onlyRequest().header("X-user-id")).isEqualTo("bob");
+            assertThat(node.onlyRequest().header("Authorization")).isNull();
+        }
+    }
+}

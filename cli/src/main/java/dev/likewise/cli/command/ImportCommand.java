@@ -114,6 +114,9 @@ public final class ImportCommand extends ClientCommand {
     @Mixin
     ArchiveOptions archive = new ArchiveOptions();
 
+    @Mixin
+    AdminOptions admins;
+
     private long rejectedSeen;
 
     public ImportCommand(Shell shell) {
@@ -129,6 +132,7 @@ public final class ImportCommand extends ClientCommand {
         if (until != null && !archived) {
             throw Failure.usage("--until is only for an archive: give a directory, or s3://BUCKET/PREFIX");
         }
+        rejectUnless(input.startsWith("s3://"), "without an s3:// archive", ArchiveOptions.names());
         Path file = Path.of(input);
         // A named pipe has no useful time either.
         boolean copied = archived || input.equals("-") || (Files.exists(file) && !Files.isRegularFile(file));
@@ -137,11 +141,12 @@ public final class ImportCommand extends ClientCommand {
                     copied ? Instant.now() : Files.getLastModifiedTime(file).toInstant();
             // Invalid options fail before a long copy.
             reading.resolve(made, latestMicros());
-            List<AdminClient> given = adminClients();
+            List<AdminClient> given = admins.clients();
             List<Answer<NodeStatus>> statuses = Unreachable.callAll(given, AdminClient::status);
             Answer.requireDistinct(statuses, Answer::label);
             List<String> names = Answer.labels(statuses);
-            List<CellNodes> nodes = given.stream().map(this::cellsAround).toList();
+            List<CellNodes> nodes = given.stream().map(admins::cellsAround).toList();
+            nodes.get(0).parts().forEach(part -> output.target(part.node().describe()));
             Path source = copied ? directory.resolve("lines") : file;
             if (archived) {
                 made = rebuild(source, output);
@@ -175,7 +180,11 @@ public final class ImportCommand extends ClientCommand {
                 Writer out = new BufferedWriter(new OutputStreamWriter(
                         new GZIPOutputStream(Files.newOutputStream(dump)), StandardCharsets.UTF_8))) {
             Instant last = new Rebuild(registers)
-                    .read(input, archive, limit, output::note, output.progressWanted() ? output::progress : text -> {});
+                    .read(
+                            archive.open(input, trust(), shell.environment()),
+                            limit,
+                            output::note,
+                            output.progressWanted() ? output::progress : text -> {});
             DumpConverter lines = new DumpConverter(
                     line -> out.append(ExportCommand.json(line)).append('\n'));
             registers.writeTo(lines);

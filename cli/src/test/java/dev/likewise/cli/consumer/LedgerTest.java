@@ -48,6 +48,14 @@ class LedgerTest {
 
     /** Changes in any order, exports that disagree with them, exports that are cut off, and restarts. */
     @Test
+    void aDirectoryWithOtherFilesIsRefusedBeforeRocksDbDeletesThem() throws IOException {
+        Path foreign = Files.writeString(dir.resolve("000001.sst"), "not ours");
+
+        assertThatThrownBy(() -> open(Instant.EPOCH).close()).hasMessageContaining("holds no consumer's state");
+        assertThat(foreign).hasContent("not ours");
+    }
+
+    @Test
     void theDeltasAlwaysAddUpToTheWinners() {
         SplittableRandom random = new SplittableRandom(1);
         Map<RegisterKey, Change> model = new HashMap<>();
@@ -192,7 +200,7 @@ class LedgerTest {
     @Test
     void twoCommandsCannotShareADirectory() {
         try (Ledger first = open(NOW)) {
-            assertThatThrownBy(() -> open(NOW)).isInstanceOf(Failure.class).hasMessageContaining("no other command");
+            assertThatThrownBy(() -> open(NOW)).isInstanceOf(Failure.class).hasMessageContaining("nothing else uses");
             assertThat(first.cursor()).isEmpty();
         }
     }

@@ -1,2 +1,2 @@
-/** Outgoing connections and the causes of their failures, for links between nodes and from gateways to cells. */
+/** Outgoing connections and the causes of their failures, for nodes, gateways and the command line. */
 package dev.likewise.node.net;

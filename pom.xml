@@ -44,6 +44,7 @@
     <datasketches.version>6.2.0</datasketches.version>
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <icu4j.version>79.1</icu4j.version>
     <jedis.version>6.2.0</jedis.version>
     <jackson.version>2.23.0</jackson.version>
     <jctools.version>4.0.6</jctools.version>
@@ -199,6 +200,11 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>${icu4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

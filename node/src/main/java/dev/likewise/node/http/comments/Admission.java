@@ -15,6 +15,7 @@ import dev.likewise.node.http.server.Awaiting;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
+import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -24,14 +25,14 @@ import java.util.function.Predicate;
  * threads.
  */
 final class Admission {
-    /** The prepared lists of hidden words come from this many bytes of words at most. */
-    private static final int WORDS_BYTES_MAX = 1 << 20;
+    /** The heap for prepared lists of hidden words, in bytes. */
+    private static final int WORDS_BYTES_MAX = 8 << 20;
 
     private final Services services;
     private final LikeReader reader;
-    private final Cache<Body, HiddenWords> words = Caffeine.newBuilder()
+    private final Cache<Body, Phrases> words = Caffeine.newBuilder()
             .maximumWeight(WORDS_BYTES_MAX)
-            .<Body, HiddenWords>weigher((body, prepared) -> body.size())
+            .<Body, Phrases>weigher((body, prepared) -> body.size() + prepared.heapBytes())
             .executor(Runnable::run)
             .build();
 
@@ -102,7 +103,9 @@ final class Admission {
 
     private Status byAuthor(Draft draft) {
         Discussion discussion = draft.discussion();
-        if (hiddenWords(discussion.author()).areIn(draft.text())) {
+        if (hiddenWords(discussion.author())
+                .filter(hidden -> hidden.areIn(draft.text()))
+                .isPresent()) {
             return Status.FILTERED;
         }
         return discussion.policy().approveFirst() || isListed(Relation.RESTRICTS, discussion)
@@ -110,11 +113,10 @@ final class Admission {
                 : Status.VISIBLE;
     }
 
-    private HiddenWords hiddenWords(Optional<String> author) {
+    private Optional<Phrases> hiddenWords(Optional<String> author) {
         return author.map(user -> reader.register(wordsKey(user)))
                 .filter(Register::present)
-                .map(register -> words.get(register.body(), body -> new HiddenWords(HiddenWords.in(body))))
-                .orElse(HiddenWords.NONE);
+                .map(register -> words.get(register.body(), body -> new Phrases(HiddenWords.in(body))));
     }
 
     /** Whether the post's author has put the viewer on a list. */

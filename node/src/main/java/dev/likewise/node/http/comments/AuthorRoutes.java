@@ -149,12 +149,15 @@ final class AuthorRoutes {
     /** {@code PUT /v1/me/hidden-words}. */
     void changeWords(Request request, Responder responder) {
         RegisterKey key = Admission.wordsKey(services.credentials().requireAccount(request));
-        List<String> words = HiddenWords.inRequest(request.body());
-        write(
-                request,
-                responder,
-                words.isEmpty() ? Write.set(key, false) : Write.put(key, HiddenWords.toBody(words)),
-                wordsAnswer(words));
+        // Checking the words needs ICU's data, which must not be loaded or searched on an event loop.
+        services.pool().run(responder, () -> {
+            List<String> words = HiddenWords.inRequest(request.body());
+            write(
+                    request,
+                    responder,
+                    words.isEmpty() ? Write.set(key, false) : Write.put(key, HiddenWords.toBody(words)),
+                    wordsAnswer(words));
+        });
     }
 
     private static Response wordsAnswer(List<String> words) {

@@ -1,0 +1,48 @@
+package dev.likewise.node.text;
+
+import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.lang.UCharacterCategory;
+import com.ibm.icu.lang.UProperty;
+import com.ibm.icu.text.Normalizer2;
+
+/**
+ * Checks of text that are cheap enough for an event loop. The first call loads ICU's character properties, which a node
+ * does at startup when it prepares the names of reactions. Safe for all threads.
+ */
+public final class UnicodeText {
+    private static final Normalizer2 NFC = Normalizer2.getNFCInstance();
+
+    private UnicodeText() {}
+
+    /** Whether a text is valid Unicode, and has no control characters other than line breaks and tabs. */
+    public static boolean isPlain(String text) {
+        return text.codePoints().allMatch(c -> switch (UCharacter.getType(c)) {
+            case UCharacterCategory.SURROGATE -> false;
+            case UCharacterCategory.CONTROL -> c == '\n' || c == '\r' || c == '\t';
+            default -> true;
+        });
+    }
+
+    /** Whether a text has only white space and invisible characters, such as U+200B or the Hangul filler U+3164. */
+    public static boolean isBlank(String text) {
+        return text.codePoints().allMatch(c -> UCharacter.isUWhiteSpace(c) || isInvisible(c));
+    }
+
+    static boolean isInvisible(int c) {
+        return UCharacter.hasBinaryProperty(c, UProperty.DEFAULT_IGNORABLE_CODE_POINT);
+    }
+
+    /**
+     * The form in which names are compared: NFC without variation selectors, because keyboards differ in whether they
+     * compose accents and in whether they ask for the colored form of an emoji.
+     *
+     * @param name must be short, because normalization is quadratic in the length of a run of combining marks
+     */
+    public static String canonical(String name) {
+        StringBuilder kept = new StringBuilder(name.length());
+        name.codePoints()
+                .filter(c -> !UCharacter.hasBinaryProperty(c, UProperty.VARIATION_SELECTOR))
+                .forEach(kept::appendCodePoint);
+        return NFC.normalize(kept);
+    }
+}

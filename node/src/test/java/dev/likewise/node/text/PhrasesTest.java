@@ -1,0 +1,254 @@
+package dev.likewise.node.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PhrasesTest {
+    private static final Phrases WORDS = new Phrases(List.of(
+            "spam", "Buy Now", "ass", "god", "idiot", "fall", "kill", "anal", "bum", "Straße", "дурак", "сука", "垃圾",
+            "🍆", "88"));
+
+    private static boolean contains(String text, String phrase) {
+        return new Phrases(List.of(phrase)).areIn(text);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # phrase | a text that contains it | a text that does not
+            ขี้ | เหม็นเหมือนขี้เลย | ขอบคุณ
+            ควาย | แกมันโง่เหมือนควายจริงๆ | ขอแสดงความยินดีด้วย
+            หี | ไอ้ หี | หีบใบนี้สวยมาก
+            ข่าว | ผมอ่านข่าวทุกวัน | ผมกินข้าวทุกวัน
+            น้ำ | ผมดื่มน้ำทุกวัน | เขานำอาหารมา
+            spam | นี่คือspamครับ | นี่คือspammerครับ
+            かぎ | かぎをなくした | かきが好き
+            バカ | お前はﾊﾞｶだ | バカンスに行く
+            ばか | お前はばかだ | 食べたばかりです
+            死ね | お前なんか死ね | 死角に注意
+            垃圾 | 这是垃圾啊 | 垃 x 圾
+            口交 | 他们在口交 | 路口交通很拥挤
+            傻逼 | 你个傻逼啊 | 别傻了，没人逼你
+            바보 | 너는 바보야 | 바다를 보다
+            개 | 너는 개 같다 | 개발자입니다
+            시발 | 아 시발놈아 | 도시발전 계획
+            μήλο | ΜΗΛΟ | μηλόπιτα
+            μαλάκας | ΕΙΣΑΙ ΜΑΛΑΚΑΣ | μαλακός
+            sik | SİK | sık sık gelirim
+            sıç | SIÇ | sic
+            göt | GÖT | I got it
+            şerefsiz | ŞEREFSİZ | şerefli
+            scheiße | SCHEISSE | Scheibe
+            böse | BOSE | Börse
+            ano | el ANO | feliz año
+            coño | ¡COÑO! | un cono de helado
+            pena | qué pena | la peña
+            cabrón | eres un cabron | carbón
+            lồn | LỒN | thành phố lớn
+            cặc | con cặc | chào các bạn
+            buồi | đầu buồi | chào buổi sáng
+            đi | ĐI | di chuyển
+            كلب | يا كَلْب | قلب
+            حمار | انت حمـــار | حمام
+            أحمق | انت احمق | أحمد
+            זונה | זוֹנָה | תזונה
+            कम | यह कम है | यह काम है
+            कुत्ता | तू कुत्ता है | यह कुर्ता है
+            мой | МОЙ дом | мои дома
+            ёлка | елка | белка
+            c++ | I write C++. | vitamin c
+            c# | C# is fine | plan C
+            .net | asp.net | the net
+            e-mail | my e mail | the mail
+            $$$ | win $$$ now | it costs $5
+            🇪🇸 | viva 🇩🇪🇪🇸 | 🇩🇪🇸🇪
+            🇪🇸 | 🇪🇸🇪🇸 | 🇪🇬🇺🇸
+            🖕 | you🖕🏽 | 👍🏽
+            ❤️ | I ❤ you | ❤️‍🔥
+            🌈 | a 🌈 | 🏳️‍🌈
+            🏳️‍🌈 | pride🏳️‍🌈 | 🏳️ and 🌈
+            🏴󠁧󠁢󠁥󠁮󠁧󠁿 | go 🏴󠁧󠁢󠁥󠁮󠁧󠁿 | go 🏴󠁧󠁢󠁳󠁣󠁴󠁿
+            """)
+    void findsWholeWordsInEveryScript(String phrase, String containing, String harmless) {
+        assertThat(contains(containing, phrase)).as(containing).isTrue();
+        assertThat(contains(harmless, phrase)).as(harmless).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "สวัสดีครับ วันนี้อากาศดีมาก",
+                "ขอบคุณสำหรับข้อมูลดีๆ นะคะ",
+                "รูปนี้สวยมากเลย ถ่ายที่ไหนครับ",
+                "อาหารร้านนี้อร่อยและราคาไม่แพง",
+                "พรุ่งนี้ไปเที่ยวทะเลกันไหม",
+                "หมอบอกว่าต้องพักผ่อนให้มาก",
+                "เขาขี่จักรยานไปโรงเรียน",
+                "เป็นกำลังใจให้นะ สู้ๆ",
+                "ห้าห้าห้า ตลกมาก",
+                "กลับบ้านปลอดภัยนะครับ"
+            })
+    void aThaiListLeavesHarmlessSentencesVisible(String text) {
+        Phrases thai = new Phrases(List.of(
+                "ขี้", "หี", "หมา", "ควาย", "เหี้ย", "สัส", "ห่า", "กู", "มึง", "โง่", "บ้า", "ตอแหล", "ชั่ว", "เลว"));
+
+        assertThat(thai.areIn(text)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spam",
+                "SPAM!",
+                "eggs,spam",
+                "eggs.spam",
+                "_spam_",
+                "spam's",
+                "späm",
+                "spa\u0308m",
+                "5PÄM",
+                "s\u0332p\u0332a\u0332m\u0332",
+                "s\u0301\u0316p\u0334a\u0300\u0317m\u0321",
+                "ｓｐａｍ",
+                "𝐬𝐩𝐚𝐦",
+                "ⓈⓅⒶⓂ",
+                "sp\u200bam",
+                "sp\u200dam",
+                "sp\u00adam",
+                "sp\u3164am",
+                "ꜱᴘᴀᴍ",
+                "5p4m",
+                "$p@m",
+                "$.p.@.m",
+                "s.p.a.m",
+                "sp-am",
+                "sp🙂am",
+                "that s p a m again",
+                "spaaaam",
+                "spa44am",
+                "asss",
+                "ѕраm",
+                "ЅРАМ",
+                "ΚΙLL",
+                "ıdıøt",
+                "cyka",
+                "buy   now",
+                "BUY, NOW",
+                "a55",
+                "1d10t",
+                "id!ot",
+                "fa11",
+                "ki11",
+                "STRASSE",
+                "ДУРАК",
+                "这是垃圾啊",
+                "垃 圾",
+                "nice🍆",
+                "🍆\u200d🍆",
+                "go 88"
+            })
+    void findsAWordBehindItsDisguise(String text) {
+        assertThat(WORDS.areIn(text)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spammer",
+                "class",
+                "cl@ss",
+                "as",
+                "good",
+                "fail",
+                "burn",
+                "Ana!",
+                "455",
+                "buy it now",
+                "now buy",
+                "888",
+                "was sad",
+                "go down",
+                "",
+                "!!!",
+                "\u0301",
+                "\u200d"
+            })
+    void leavesOtherWordsAlone(String text) {
+        assertThat(WORDS.areIn(text)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" ?! ", "\u200b", "\u3164", "\u0301"})
+    void aPhraseWithoutALetterDigitOrSymbolMatchesNothing(String phrase) {
+        assertThat(Phrases.isSearchable(phrase)).isFalse();
+        assertThat(contains("a " + phrase, phrase)).isFalse();
+    }
+
+    @Test
+    void aFullListAndALongOrdinaryTextStayWithinTheLimitOfSteps() {
+        List<String> openings = List.of("the", "you", "are", "buy", "click", "free", "go", "what", "stupid", "my");
+        Phrases full = new Phrases(IntStream.range(0, 200)
+                .mapToObj(i -> openings.get(i % 10) + " thing " + i)
+                .toList());
+        String text = "What a view, you are the best!!!!!!!! My friends and I should go there. ".repeat(138);
+
+        assertThat(full.areIn(text)).isFalse();
+        assertThat(WORDS.areIn("$".repeat(10_000))).isFalse();
+        assertThat(full.areIn(text + "my thing 199")).isTrue();
+    }
+
+    @Test
+    void aTextThatExhaustsTheLimitOfStepsCountsAsAMatch() {
+        Phrases hostile = new Phrases(List.of("as".repeat(30) + "x"));
+
+        assertThat(hostile.areIn("@$".repeat(10))).isFalse();
+        assertThat(hostile.areIn("@$".repeat(5_000))).isTrue();
+    }
+
+    static Stream<String> hostileTexts() {
+        return Stream.of(
+                "a ".repeat(5_000),
+                "@$".repeat(5_000),
+                "a" + "\u0301\u0316".repeat(2_499),
+                "a" + "\u0301\u200b\u0316".repeat(1_400),
+                "\ufdfa".repeat(3_333),
+                "㌀".repeat(3_333),
+                "ก".repeat(3_333),
+                "ア".repeat(3_333),
+                "🇪".repeat(2_500),
+                "👨\u200d".repeat(1_400),
+                IntStream.range(0x100, 0x100 + 3_333)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining()),
+                IntStream.range(0x4e00, 0x4e00 + 3_333)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining()));
+    }
+
+    /** Measures CPU time, so that a busy machine does not fail the test. The first search loads ICU's data. */
+    @ParameterizedTest(name = "text {index}")
+    @MethodSource("hostileTexts")
+    void theLongestListAndAHostileTextCostLittleCpu(String text) {
+        Phrases hostile = new Phrases(IntStream.range(0, 200)
+                .mapToObj(i -> (i % 2 == 0 ? "a " : "as").repeat(22) + "b" + i)
+                .toList());
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        boolean first = hostile.areIn(text);
+
+        long before = threads.getCurrentThreadCpuTime();
+        assertThat(hostile.areIn(text)).isEqualTo(first);
+
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - before)).isLessThan(Duration.ofMillis(500));
+    }
+}

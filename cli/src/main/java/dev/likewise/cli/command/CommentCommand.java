@@ -14,6 +14,7 @@ import dev.likewise.cli.shell.Text;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.node.http.comments.CommentIds;
+import dev.likewise.node.text.UnicodeText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -199,7 +200,7 @@ public final class CommentCommand extends ClientCommand {
 
     private String text() {
         String words = text.equals(STANDARD_INPUT) ? standardInput() : text;
-        if (words.isBlank()) {
+        if (UnicodeText.isBlank(words)) {
             throw Failure.usage("TEXT: is empty (expected: some words)");
         }
         if (words.getBytes(StandardCharsets.UTF_8).length > Comment.TEXT_BYTES_MAX) {

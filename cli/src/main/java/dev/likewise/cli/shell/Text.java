@@ -1,5 +1,8 @@
 package dev.likewise.cli.shell;
 
+import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.lang.UCharacterCategory;
+import com.ibm.icu.lang.UProperty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +10,7 @@ import java.util.Locale;
 
 /** Formats numbers and texts for a terminal. */
 public final class Text {
+    private static final int ASCII_MAX = 0x7F;
     private static final int KIB = 1024;
 
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
@@ -90,17 +94,9 @@ public final class Text {
         return safe.toString();
     }
 
+    /** Includes the controls of the bidirectional algorithm (UAX #9). Output in ASCII does not load ICU. */
     private static boolean isControl(char c) {
-        return Character.isISOControl(c) || isBidiControl(c);
-    }
-
-    /** Embeddings, overrides, isolates and marks of the Unicode Bidirectional Algorithm (UAX #9, section 2). */
-    private static boolean isBidiControl(char c) {
-        return (c >= '\u202A' && c <= '\u202E')
-                || (c >= '\u2066' && c <= '\u2069')
-                || c == '\u200E'
-                || c == '\u200F'
-                || c == '\u061C';
+        return Character.isISOControl(c) || (c > ASCII_MAX && UCharacter.hasBinaryProperty(c, UProperty.BIDI_CONTROL));
     }
 
     /** Shortens a text to at most this many cells by replacing its middle with an ellipsis. */
@@ -155,28 +151,17 @@ public final class Text {
     }
 
     private static int width(int codePoint) {
-        int type = Character.getType(codePoint);
-        if (type == Character.NON_SPACING_MARK
-                || type == Character.ENCLOSING_MARK
-                || type == Character.FORMAT
-                || type == Character.CONTROL) {
+        if (codePoint <= ASCII_MAX) {
+            return Character.isISOControl(codePoint) ? 0 : 1;
+        }
+        int type = UCharacter.getType(codePoint);
+        if (type == UCharacterCategory.NON_SPACING_MARK
+                || type == UCharacterCategory.ENCLOSING_MARK
+                || type == UCharacterCategory.FORMAT
+                || type == UCharacterCategory.CONTROL) {
             return 0;
         }
-        return isWide(codePoint) ? 2 : 1;
-    }
-
-    /** East Asian wide characters and pictures, by block; good enough for a table. */
-    private static boolean isWide(int c) {
-        return (c >= 0x1100 && c <= 0x115F)
-                || (c >= 0x2E80 && c <= 0xA4CF)
-                || (c >= 0xAC00 && c <= 0xD7A3)
-                || (c >= 0xF900 && c <= 0xFAFF)
-                || (c >= 0xFE30 && c <= 0xFE6F)
-                || (c >= 0xFF00 && c <= 0xFF60)
-                || (c >= 0xFFE0 && c <= 0xFFE6)
-                || (c >= 0x1F300 && c <= 0x1F64F)
-                || (c >= 0x1F680 && c <= 0x1F6FF)
-                || (c >= 0x1F900 && c <= 0x1FAFF)
-                || (c >= 0x20000 && c <= 0x3FFFD);
+        int width = UCharacter.getIntPropertyValue(codePoint, UProperty.EAST_ASIAN_WIDTH);
+        return width == UCharacter.EastAsianWidth.WIDE || width == UCharacter.EastAsianWidth.FULLWIDTH ? 2 : 1;
     }
 }

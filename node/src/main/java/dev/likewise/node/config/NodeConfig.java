@@ -2,6 +2,7 @@ package dev.likewise.node.config;
 
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.ReplicationSettings;
+import dev.likewise.node.text.UnicodeText;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -193,7 +194,14 @@ public final class NodeConfig {
         require(!keys || settings.access().isJwt(), "auth", "jwt, as there is a file with keys of tokens");
         checkVisitors();
         List<String> reactions = settings.comments().reactionNames();
-        require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
+        require(
+                reactions.stream().map(UnicodeText::canonical).distinct().count() == reactions.size(),
+                "reactions",
+                "each name once");
+        require(
+                reactions.stream().allMatch(name -> UnicodeText.isPlain(name) && !UnicodeText.isBlank(name)),
+                "reactions",
+                "names of visible characters");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
         require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
         loopback(settings.node().http(), "http", !settings.access().believesNames(), "auth jwt or auth visitor");

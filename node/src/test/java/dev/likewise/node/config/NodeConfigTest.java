@@ -53,6 +53,14 @@ class NodeConfigTest {
         assertThat(config.peers()).containsExactly("c:3", "d:4");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'❤,❤\ufe0f', each name once", "'olé,ole\u0301', each name once", "'👍,\u200b', visible characters"})
+    void reactionsThatUsersCannotTellApartOrSeeAreRefused(String names, String expected) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.parse(LEAST, Map.of("LIKEWISE_REACTIONS", names)))
+                .withMessageContaining(expected);
+    }
+
     @Test
     void theEnvironmentCanNameTheFile() throws IOException {
         Path file = dir.resolve("node.properties");

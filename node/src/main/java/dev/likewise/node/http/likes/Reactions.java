@@ -11,6 +11,7 @@ import dev.likewise.node.api.TapRequest;
 import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
+import dev.likewise.node.text.UnicodeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,14 +24,16 @@ public final class Reactions {
     /** The member that names a reaction in a tap. */
     public static final String FIELD = "reaction";
 
-    /** Asks for the coloured form of a character. Keyboards differ in whether they send it. */
-    private static final String EMOJI_STYLE = "\uFE0F";
+    /** No name is longer than this many UTF-16 code units, in any normalization form. */
+    private static final int NAME_CHARS_MAX = 256;
 
     private final List<String> names;
+    private final List<String> canonicalNames;
 
     /** @param names 1 to 32 different names; the first is the plain like */
     public Reactions(List<String> names) {
         this.names = List.copyOf(names);
+        this.canonicalNames = names.stream().map(UnicodeText::canonical).toList();
     }
 
     public List<String> names() {
@@ -48,12 +51,11 @@ public final class Reactions {
 
     /** @throws ProblemException 400 if no reaction has this name */
     public int kind(String name) {
-        String plain = name.replace(EMOJI_STYLE, "");
-        return IntStream.range(0, names.size())
-                .filter(kind -> names.get(kind).replace(EMOJI_STYLE, "").equals(plain))
-                .findFirst()
-                .orElseThrow(() -> ProblemException.field(
-                        FIELD, FIELD + ": not known (expected: " + String.join(", ", names) + ")"));
+        int kind = name.length() > NAME_CHARS_MAX ? -1 : canonicalNames.indexOf(UnicodeText.canonical(name));
+        if (kind < 0) {
+            throw ProblemException.field(FIELD, FIELD + ": not known (expected: " + String.join(", ", names) + ")");
+        }
+        return kind;
     }
 
     /**

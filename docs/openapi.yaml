@@ -1556,7 +1556,9 @@ paths:
       operationId: reportComment
       tags: [comments]
       summary: Ask the moderators to look at a comment.
-      description: Each user counts once. A second report only replaces the reason.
+      description: >-
+        The node keeps a copy of the reported text for the moderators. Each user counts once. A second report only
+        replaces the reason, unless the comment was edited in between, in which case it is queued again.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/commentId"
@@ -1589,7 +1591,9 @@ paths:
       operationId: putCommentStatus
       tags: [comments]
       summary: Give a verdict on a comment. The last verdict wins in every region, but `deleted` is final.
-      description: Needs the scope `moderate` under `auth jwt`. The post's author may make a `restricted` comment `visible`.
+      description: >-
+        Needs the scope `moderate` under `auth jwt`. The post's author may make a `restricted` comment `visible`, and gets
+        403 `not-allowed` if it is `locked`. The response is 409 if the comment no longer has the given `version`.
       parameters:
         - $ref: "#/components/parameters/post"
         - $ref: "#/components/parameters/commentId"
@@ -1633,6 +1637,27 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Forbidden"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/moderation/comments/{id}:
+    get:
+      operationId: reviewComment
+      tags: [comments]
+      summary: A comment of any status under any post, with its reports.
+      description: Needs the scope `moderate` under `auth jwt`.
+      parameters:
+        - $ref: "#/components/parameters/commentId"
+      responses:
+        "200":
+          $ref: "#/components/responses/Review"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Forbidden"
+        "404":
+          $ref: "#/components/responses/NoComment"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -2401,6 +2426,29 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/admin/comments/{id}:
+    get:
+      operationId: adminReviewComment
+      tags: [admin]
+      security:
+        - {}
+        - adminToken: []
+      summary: The same as `GET /v1/moderation/comments/{id}`.
+      parameters:
+        - $ref: "#/components/parameters/commentId"
+      responses:
+        "200":
+          $ref: "#/components/responses/Review"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/NoComment"
         "503":
           $ref: "#/components/responses/TryAgain"
         default:
@@ -3325,6 +3373,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Queue"
+    Review:
+      description: the comment with the additional members that the queue has
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Comment"
     CommentRefused:
       description: |
         `comments-closed`: the post takes no comments of this user. `refused-by-filter`: the site's filter has refused
@@ -3733,11 +3787,16 @@ components:
       examples: [019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11]
     CommentText:
       description: >-
-        Plain text of 1 to 10,000 bytes of UTF-8, not only spaces. Line breaks and tabs are its only control characters.
-        The node returns it as it came, so whatever shows it must escape it.
+        Plain text of 1 to 10,000 bytes of UTF-8, with at least one visible character. Line breaks and tabs are its only
+        control characters. The node returns it as it came, so whatever shows it must escape it.
       type: string
       minLength: 1
       maxLength: 10000
+    CommentVersion:
+      description: identifies the text of a comment, and is the same in every region; treat it as opaque
+      type: string
+      pattern: "^[0-9a-f]{32}$"
+      examples: [ba7816bf8f01cfea414140de5dae2223]
     CommentStatus:
       description: |
         Everybody sees a `visible` comment, and only these are counted. Only its author sees a `pending` or `filtered`
@@ -3762,10 +3821,12 @@ components:
           description: the id of the top comment; only in a reply
           type: string
         author:
-          description: missing if the comment is deleted, as `text`, `likes` and `liked` are
+          description: missing if the comment is deleted, as `text`, `version`, `likes` and `liked` are
           type: string
         text:
           $ref: "#/components/schemas/CommentText"
+        version:
+          $ref: "#/components/schemas/CommentVersion"
         mention:
           description: the author of the reply that this reply answers
           type: string
@@ -3778,6 +3839,10 @@ components:
           format: date-time
         status:
           $ref: "#/components/schemas/CommentStatus"
+        locked:
+          description: present and true if a moderator has restricted the comment, so that the post's author cannot approve it
+          type: boolean
+          not: {const: false}
         likes:
           description: missing for a user who hides all counts
           type: integer
@@ -3802,6 +3867,12 @@ components:
           minimum: 0
         reasons:
           description: the different reasons of up to ten reports, as plain text; only in the queue
+          type: array
+          maxItems: 10
+          items:
+            type: string
+        reported_texts:
+          description: the texts that were reported since the last verdict and differ from `text`; only in the queue
           type: array
           maxItems: 10
           items:
@@ -3875,11 +3946,16 @@ components:
           maxLength: 200
     Verdict:
       type: object
-      required: [status]
+      required: [status, version]
       additionalProperties: false
       properties:
         status:
           $ref: "#/components/schemas/CommentStatus"
+        version:
+          $ref: "#/components/schemas/CommentVersion"
+        locked:
+          description: applies only to `restricted`, and is true if omitted; false lets the post's author approve the comment
+          type: boolean
     Commenters:
       description: >-
         Who may comment. A follower has the scope `follows:` and the author's id, or the request says `follower`.
@@ -3932,7 +4008,7 @@ components:
       additionalProperties: false
       properties:
         words:
-          description: words or phrases, 10,000 bytes in all; each has a letter, a digit or an emoji
+          description: words or phrases, 10,000 bytes in all; each has a letter, a digit, a symbol or an emoji
           type: array
           maxItems: 200
           items:
@@ -5081,8 +5157,9 @@ components:
         setting:
           type: string
           description: what the line is, if it is no like; docs/moving.md says which members each setting has
-          enum: [author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report, queued,
-            comment_settings, hidden_words, block, restrict, adopted, viewers, forgotten, forget_user, forget_post]
+          enum: [author, hide_count, hide_counts, share, save, reaction, comment, comment_like, wrote, pin, report,
+            reported_text, queued, comment_settings, hidden_words, block, restrict, adopted, viewers, forgotten,
+            forget_user, forget_post]
         setting_key:
           $ref: "#/components/schemas/Id"
         setting_value:

@@ -141,7 +141,7 @@ export type CommentText =
   | 'sort' | 'top' | 'new' | 'old' | 'loading' | 'empty' | 'unread' | 'again' | 'more' | 'fresh' | 'moreReplies'
   | 'signIn' | 'closed' | 'write' | 'send' | 'cancel' | 'save' | 'reply' | 'edit' | 'editing' | 'delete' | 'deleting'
   | 'report' | 'reporting' | 'pin' | 'unpin' | 'approve' | 'author' | 'pinned' | 'edited' | 'gone' | 'onlyYou'
-  | 'toApprove' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved';
+  | 'toApprove' | 'locked' | 'delayed' | 'sent' | 'saved' | 'deleted' | 'reported' | 'approved';
 
 /** All texts of `<comment-list>`. `display` is the count for people. */
 export interface CommentWords extends Record<CommentText, string> {

@@ -123,7 +123,7 @@ export class Comment {
     show(p.mention, data.mention && `@${this.#list.nameOf(data.mention)}`);
     write(p.words, (data.mention ? ' ' : '') + (data.text ?? ''));
     p.text.hidden = isGone || this.#form?.opener === this.#buttons.edit;
-    show(p.status, isGone ? words.gone : !isVisible && (isOwn ? words.onlyYou : words.toApprove));
+    show(p.status, isGone ? words.gone : !isVisible && (isOwn ? words.onlyYou : data.locked ? words.locked : words.toApprove));
 
     const isLiked = this.#isLiked();
     const likes = data.likes === undefined ? null : Math.max(0, data.likes + Number(isLiked) - Number(data.liked === true));
@@ -136,7 +136,7 @@ export class Comment {
     const offered = {
       like: isVisible,
       reply: isVisible && this.#list.mayWrite,
-      approve: isHost && data.status === 'restricted',
+      approve: isHost && data.status === 'restricted' && !data.locked,
       pin: isHost && isVisible && !this.#top,
       edit: isOwn && isVisible,
       delete: (isOwn || isHost) && !isGone,
@@ -292,7 +292,12 @@ export class Comment {
   }
 
   async #approve() {
-    const data = await this.#call('PUT', '/status', { body: { status: 'visible' }, expects: 'id' });
+    const body = { status: 'visible', version: this.data.version };
+    const data = await this.#call('PUT', '/status', { body, expects: 'id' }).catch(async (refusal) => {
+      // The text was edited or a moderator has decided, so show the comment as it is now.
+      if ([403, 409].includes(refusal.problem?.status)) this.take(await this.#call('GET', '', { expects: 'id' }));
+      throw refusal;
+    });
     if (this.#buttons.approve.matches(':focus')) this.focus();
     this.#changed(data);
     this.#list.announce(this.#list.words.approved);

@@ -41,6 +41,7 @@ export const WORDS = {
   edited: 'edited',
   gone: 'This comment was deleted.',
   onlyYou: 'Only you see this.',
+  locked: 'Hidden by a moderator.',
   toApprove: 'Hidden until you approve it.',
   delayed: 'Not saved yet. Still trying…',
   sent: 'Your comment is posted.',
@@ -58,11 +59,12 @@ export const WORDS = {
     return new Intl.RelativeTimeFormat('en').format(-Math.floor(seconds / size), unit);
   },
 
-  refusal({ status, type = '', detail, retry_after: seconds }) {
+  refusal({ status, type = '', field, detail, retry_after: seconds }) {
     if (type.endsWith('/comments-closed')) return 'You cannot comment on this post.';
     if (type.endsWith('/refused-by-filter')) return 'This was not accepted. Please use other words.';
     if (status === 401) return 'Please sign in, and try again.';
     if (status === 404) return 'This comment is no longer there.';
+    if (status === 409 && field === 'version') return 'This comment was edited. Please read it again.';
     if (status === 429) return `That was too fast. Try again in ${seconds > 1 ? `${seconds} seconds` : 'a moment'}.`;
     if (status < 500 && detail) return `Not accepted: ${detail}`;
     return 'No answer came. Please try again.';

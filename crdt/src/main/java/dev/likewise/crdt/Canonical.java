@@ -200,6 +200,10 @@ public final class Canonical<T> {
             }
         }
 
+        boolean hasMore() {
+            return bytes.hasRemaining();
+        }
+
         void end() {
             require(!bytes.hasRemaining(), "bytes after the end");
         }

@@ -50,7 +50,7 @@ public final class Relation {
     /** (RESTRICTS, author, user): the user's comments on the author's posts wait for approval. */
     public static final int RESTRICTS = 15;
 
-    /** (REPORT, id of a comment, user): the user has reported the comment. The body has the reason. */
+    /** (REPORT, id of a comment, user): the user has reported the comment. The body is a {@link Report}. */
     public static final int REPORT = 16;
 
     /** (QUEUE, {@link #FLAG}, id of a comment): a moderator should look at the comment. */
@@ -74,6 +74,9 @@ public final class Relation {
 
     /** (CELLS, topic, name): the {@link CellMap}, and what the nodes of a cell note while it divides (ADR 0038). */
     public static final int CELLS = 21;
+
+    /** (REPORTED_TEXT, id of a comment, version): the body is a {@link ReportedText}. */
+    public static final int REPORTED_TEXT = 22;
 
     /** (REACTION + kind, post, user), for all {@link Register#KINDS}: one of several reactions of a user. */
     public static final int REACTION = 64;

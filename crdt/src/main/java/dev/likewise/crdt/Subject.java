@@ -46,6 +46,11 @@ public record Subject(int relation, String id) implements Comparable<Subject> {
         return new Subject(Relation.REPORT, comment);
     }
 
+    /** The subject for the versions of a comment or a reply that were reported. */
+    public static Subject reportedTexts(String comment) {
+        return new Subject(Relation.REPORTED_TEXT, comment);
+    }
+
     /** The subject for the ids of a user's comments and replies. An erasure finds them through it. */
     public static Subject writtenBy(String user) {
         return new Subject(Relation.WROTE, user);

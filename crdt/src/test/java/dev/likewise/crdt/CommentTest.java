@@ -15,6 +15,8 @@ class CommentTest {
     private static final HybridTimestamp MADE = HybridTimestamp.ofMicros(500);
     private static final Comment FIRST = new Comment(Status.VISIBLE, "ann", "first", "bob", 0);
     private static final Register ADDED = done(FIRST.add(MADE), Register.NEVER, 1, EU);
+    private static final Register RESTRICTED =
+            done(new Comment(Status.RESTRICTED, "ann", "first").add(MADE), Register.NEVER, 1, EU);
 
     private static Stamp at(long millis, ReplicaId replica) {
         return new Stamp(HybridTimestamp.ofMicros(1_000 * millis), replica);
@@ -28,6 +30,14 @@ class CommentTest {
 
     private static Change edit(String text) {
         return Comment.edit("ann", text, Status.VISIBLE);
+    }
+
+    private static Change judge(Status status) {
+        return Comment.judge(status, FIRST.version());
+    }
+
+    private static Change approve(String text) {
+        return Comment.approve(Comment.versionOf(text));
     }
 
     private static void assertWins(Register winner, Register loser) {
@@ -73,25 +83,86 @@ class CommentTest {
         assertThat(done(edit("nice"), hidden, 3, EU).kind()).isEqualTo(Status.FILTERED.kind());
         // A writer must not escape a verdict by an edit that earns a milder status.
         assertWins(
-                done(Comment.judge(Status.FILTERED), ADDED, 4, US),
+                done(judge(Status.FILTERED), ADDED, 4, US),
                 done(Comment.edit("ann", "spam", Status.RESTRICTED), ADDED, 5, EU));
     }
 
     @Test
-    void anApprovalWinsOverALaterEditAndLosesToAnEarlierVerdict() {
-        Register restricted = done(new Comment(Status.RESTRICTED, "ann", "first").add(MADE), Register.NEVER, 1, EU);
-        Register filtered = done(Comment.judge(Status.FILTERED), restricted, 2, US);
-        Register approved = done(Comment.approve(), restricted, 3, EU);
+    void verdictsAndApprovalsApplyOnlyToTheVersionThatTheyName() {
+        Register edited = done(Comment.edit("ann", "spam", Status.RESTRICTED), ADDED, 2, EU);
 
-        assertThat(approved.kind()).isEqualTo(Status.VISIBLE.kind());
-        assertWins(approved, done(edit("second"), restricted, 4, US));
-        assertWins(filtered, approved);
-        assertThat(Comment.approve().apply(filtered, at(5, US))).isEmpty();
+        for (Status status : Status.values()) {
+            assertThat(judge(status).apply(edited, at(3, EU))).isEmpty();
+        }
+        assertThat(Comment.referToAuthor(FIRST.version()).apply(edited, at(3, EU)))
+                .isEmpty();
+        assertThat(approve("first").apply(edited, at(3, EU))).isEmpty();
+        assertThat(done(approve("spam"), edited, 3, EU).kind()).isEqualTo(Status.VISIBLE.kind());
+    }
+
+    @Test
+    void aVerdictThatIsConcurrentWithAnEditPublishesOnlyTheTextThatItJudged() {
+        Register approved = done(judge(Status.VISIBLE), ADDED, 2, US);
+        Register edited = done(Comment.edit("ann", "spam", Status.FILTERED), ADDED, 3, EU);
+
+        assertThat(Comment.in(Register.merge(edited, approved))).contains(FIRST);
+    }
+
+    @Test
+    void thePostsAuthorCannotApproveWhatAModeratorHasHidden() {
+        for (Status status : List.of(Status.PENDING, Status.FILTERED, Status.RESTRICTED)) {
+            Register hidden = done(judge(status), ADDED, 2, US);
+
+            assertThat(approve("first").apply(hidden, at(3, US))).isEmpty();
+            assertThat(approve("second").apply(done(edit("second"), hidden, 3, US), at(4, US)))
+                    .isEmpty();
+            assertThat(approve("first").apply(done(Comment.unmention("bob"), hidden, 3, US), at(4, US)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void thePostsAuthorApprovesWhatAModeratorHasReferredOrNotSeen() {
+        Register referred = done(Comment.referToAuthor(FIRST.version()), ADDED, 2, US);
+        Register edited = done(
+                Comment.edit("ann", "second", Status.RESTRICTED), done(judge(Status.VISIBLE), ADDED, 2, US), 3, US);
+
+        assertThat(done(approve("first"), referred, 4, US).kind()).isEqualTo(Status.VISIBLE.kind());
+        assertThat(done(approve("second"), edited, 4, US).kind()).isEqualTo(Status.VISIBLE.kind());
+    }
+
+    @Test
+    void aVerdictWinsOverALaterApprovalInAnotherRegion() {
+        assertWins(done(judge(Status.RESTRICTED), RESTRICTED, 2, US), done(approve("first"), RESTRICTED, 3, EU));
+    }
+
+    @Test
+    void aVerdictFromASlowClockWinsOverAnyNumberOfApprovals() {
+        Register referred = done(Comment.referToAuthor(FIRST.version()), RESTRICTED, 2, EU);
+        Stamp justAfter = new Stamp(referred.stamp().time().next(), US);
+        Register locked = judge(Status.RESTRICTED).apply(referred, justAfter).orElseThrow();
+
+        Register approved = done(approve("first"), referred, 3, EU);
+        Register edited = done(Comment.edit("ann", "second", Status.RESTRICTED), approved, 4, EU);
+
+        assertWins(locked, approved);
+        assertWins(locked, done(approve("second"), edited, 5, EU));
+    }
+
+    @Test
+    void editsWithinOneMillisecondHaveDifferentTimes() {
+        Register first = done(edit("second"), ADDED, 2, EU);
+        Register second = edit("third")
+                .apply(first, new Stamp(first.stamp().time().next(), EU))
+                .orElseThrow();
+
+        assertThat(Comment.in(second).orElseThrow().editedMillis())
+                .isGreaterThan(Comment.in(first).orElseThrow().editedMillis());
     }
 
     @Test
     void aVerdictMovesTheCreditToItsStatus() {
-        Register judged = done(Comment.judge(Status.PENDING), ADDED, 2, US);
+        Register judged = done(judge(Status.PENDING), ADDED, 2, US);
 
         assertThat(Comment.in(judged)).contains(new Comment(Status.PENDING, "ann", "first", "bob", 0));
         assertThat(judged.credits()).hasToString("{eu/n1/a#1:+1, us/n1/a#1:-1, us/n1/a#2:+1}");
@@ -108,7 +179,7 @@ class CommentTest {
         assertThat(FIRST.add(MADE).apply(removed, at(3, EU))).isEmpty();
         for (Register gone : List.of(deleted, removed, Register.NEVER)) {
             for (Change change :
-                    List.of(edit("again"), Comment.judge(Status.VISIBLE), Comment.delete("ann"), Comment.delete(""))) {
+                    List.of(edit("again"), judge(Status.VISIBLE), Comment.delete("ann"), Comment.delete(""))) {
                 assertThat(change.apply(gone, at(3, EU))).isEmpty();
             }
         }
@@ -118,7 +189,7 @@ class CommentTest {
     void aDeletionWinsOverAVerdictOverAnEditOverARetryAlthoughEachIsEarlier() {
         List<Register> falling = List.of(
                 done(Comment.delete("ann"), ADDED, 2, EU),
-                done(Comment.judge(Status.FILTERED), ADDED, 3, US),
+                done(judge(Status.FILTERED), ADDED, 3, US),
                 done(edit("second"), ADDED, 4, EU),
                 done(FIRST.add(MADE), Register.NEVER, 5, US));
 
@@ -131,10 +202,9 @@ class CommentTest {
 
     @Test
     void theLaterVerdictWinsWhateverFollowsTheEarlierOne() {
-        Register earlier =
-                done(Comment.judge(Status.VISIBLE), done(Comment.judge(Status.PENDING), ADDED, 2, US), 3, US);
+        Register earlier = done(judge(Status.VISIBLE), done(judge(Status.PENDING), ADDED, 2, US), 3, US);
 
-        assertWins(done(Comment.judge(Status.FILTERED), ADDED, 4, EU), done(edit("second"), earlier, 9, US));
+        assertWins(done(judge(Status.FILTERED), ADDED, 4, EU), done(edit("second"), earlier, 9, US));
     }
 
     @Test
@@ -149,7 +219,7 @@ class CommentTest {
         Register removed = CountingRule.tap(ADDED, false, at(2, US));
         Register settled = CountingRule.settle(removed, US);
 
-        assertWins(removed, done(Comment.judge(Status.VISIBLE), ADDED, 9, EU));
+        assertWins(removed, done(judge(Status.VISIBLE), ADDED, 9, EU));
         assertWins(settled, removed);
     }
 
@@ -159,7 +229,7 @@ class CommentTest {
 
         assertWins(
                 done(Comment.delete("ann"), ADDED, 2, EU),
-                Comment.judge(Status.VISIBLE).apply(ADDED, last).orElseThrow());
+                judge(Status.VISIBLE).apply(ADDED, last).orElseThrow());
     }
 
     @Test
@@ -175,6 +245,7 @@ class CommentTest {
 
     @Test
     void noTextForALogHasThePeoplesWords() {
-        assertThat(FIRST + " " + ADDED).doesNotContain("first", "ann", "bob");
+        assertThat(FIRST + " " + ADDED + new Report("first", 0) + new ReportedText("ann", "first"))
+                .doesNotContain("first", "ann", "bob");
     }
 }

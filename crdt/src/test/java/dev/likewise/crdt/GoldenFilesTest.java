@@ -61,7 +61,9 @@ class GoldenFilesTest {
                     entry("comment", COMMENT),
                     entry(
                             "judged-comment",
-                            Comment.judge(Status.FILTERED).apply(COMMENT, LATE).orElseThrow()),
+                            Comment.judge(Status.FILTERED, Comment.versionOf("Schön 👍"))
+                                    .apply(COMMENT, LATE)
+                                    .orElseThrow()),
                     entry(
                             "deleted-comment",
                             Comment.delete("ann").apply(COMMENT, LATE).orElseThrow()),
@@ -189,5 +191,18 @@ class GoldenFilesTest {
                 HexFormat.of().parseHex(stamp + presentWithBody + credits + rankAndLength + fields));
 
         assertThat(Comment.in(register)).contains(new Comment(Status.PENDING, "a", "hi", "b", 7));
+    }
+
+    @Test
+    void locksAndReportsAreTheBytesThatTheirDescriptionsSay() {
+        assertThat(new Comment(Status.RESTRICTED, "a", "hi", "b", 7, true)
+                        .body(1)
+                        .bytes())
+                .asHexString()
+                .isEqualTo("0161" + "026869" + "0162" + "07" + "01");
+        assertThat(new Report("hi", 7).body().bytes()).asHexString().isEqualTo("026869" + "07");
+        assertThat(new ReportedText("a", "hi").body().bytes()).asHexString().isEqualTo("0161" + "026869");
+        // The first half of the SHA-256 test vector in FIPS 180-2.
+        assertThat(Comment.versionOf("abc")).isEqualTo("ba7816bf8f01cfea414140de5dae2223");
     }
 }

@@ -13,6 +13,7 @@ import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Backups.BackupName;
 import dev.likewise.node.api.Change;
@@ -267,6 +268,8 @@ class ForgettingTest {
         send(ap, "POST", "/v1/posts/p1/likes", "stays", "");
         RegisterKey lost = comment(ap, Subject.comments("p1"), USER, TEXT, "");
         RegisterKey answer = comment(ap, Subject.replies(lost.member()), "stays", "well said", USER);
+        ReportedText copy = new ReportedText(USER, TEXT);
+        DatedTaps.change(ap.taps(), Map.of(copy.key(lost.member()), CountingRule.put(0, copy.body())));
         us.erasures().order(List.of(OF_USER)).toCompletableFuture().get();
 
         us.retirements().retire(retired).toCompletableFuture().get();
@@ -281,6 +284,8 @@ class ForgettingTest {
         assertThat(us.reads().members(new Subject(Relation.LIKE, "p1"), "", 10))
                 .extracting(liker -> liker.member())
                 .containsExactly("stays");
+        assertThat(us.reads().members(Subject.reportedTexts(lost.member()), "", 1))
+                .isEmpty();
         assertThat(commentsAt(us, lost, answer))
                 .containsExactly(Comment.DELETED, new Comment(Status.VISIBLE, "stays", "well said"));
         assertThat(ap.erasures()
@@ -361,6 +366,7 @@ class ForgettingTest {
                 new RegisterKey(Subject.likesOfComment(underPost.member()), "u1")));
         for (RegisterKey comment : List.of(own, underPost)) {
             rows.add(key(Relation.REPORT, comment.member(), "u1"));
+            rows.add(new ReportedText(USER, TEXT).key(comment.member()));
             rows.add(key(Relation.QUEUE, Relation.FLAG, comment.member()));
         }
         for (int relation : List.of(Relation.BLOCKS, Relation.RESTRICTS)) {

@@ -115,10 +115,16 @@ public final class AdminClient implements AutoCloseable {
         return caller.send(place.in(get("v1", "admin", "comments", "queue")), CommentPage::of);
     }
 
-    /** Sets the status of a comment. */
-    public Answer<CommentPage.Shown> judge(String id, String status) {
+    /** A comment of any status, with its reports. */
+    public Answer<CommentPage.Shown> review(String id) {
+        return caller.send(get("v1", "admin", "comments", id), CommentPage.Shown.class);
+    }
+
+    /** Sets the status of a comment. The node refuses if the comment no longer has this version. */
+    public Answer<CommentPage.Shown> judge(String id, String version, String status) {
         HttpCall call = who.call("PUT", "v1", "admin", "comments", id, "status");
-        return caller.send(call.withJson(JsonText.of(Map.of("status", status))), CommentPage.Shown.class);
+        return caller.send(
+                call.withJson(JsonText.of(Map.of("status", status, "version", version))), CommentPage.Shown.class);
     }
 
     /** The node's links. */

@@ -70,9 +70,10 @@ public final class CommentClient {
         caller.send(call("POST", id, "reports").withJson(JsonText.of(body)));
     }
 
-    /** A moderator's verdict. */
-    public Answer<Shown> judge(String id, String status) {
-        return caller.send(call("PUT", id, "status").withJson(JsonText.of(Map.of("status", status))), Shown.class);
+    /** A moderator's verdict. The node refuses it if the comment no longer has this version. */
+    public Answer<Shown> judge(String id, String version, String status) {
+        String body = JsonText.of(Map.of("status", status, "version", version));
+        return caller.send(call("PUT", id, "status").withJson(body), Shown.class);
     }
 
     private HttpCall call(String method, String... below) {

@@ -34,22 +34,27 @@ public record CommentPage(List<Shown> comments, Optional<String> next) {
      * A comment as a node shows it. What the node leaves out is empty, 0 or false. People chose these texts, so a
      * terminal must not get them as they are.
      *
+     * @param version identifies the text; a verdict must name it
      * @param at when it was written, in RFC 3339
      * @param reports how many users have reported it; only the queue says so
+     * @param reportedTexts the earlier texts that users have reported; only in the queue
      */
     public record Shown(
             String id,
             String post,
             String author,
             String text,
+            String version,
             String at,
             String status,
             String parent,
             String mention,
             String editedAt,
+            boolean locked,
             boolean pinned,
             long likes,
             long replies,
             long reports,
-            List<String> reasons) {}
+            List<String> reasons,
+            List<String> reportedTexts) {}
 }

@@ -89,6 +89,11 @@ public final class NodeClient implements AutoCloseable {
         return caller.send(place.in(who.call("GET", "v1", "moderation", "queue")), CommentPage::of);
     }
 
+    /** A comment of any status, with its reports. Needs the scope {@code moderate}. */
+    public Answer<CommentPage.Shown> review(Who who, String id) {
+        return caller.send(who.call("GET", "v1", "moderation", "comments", id), CommentPage.Shown.class);
+    }
+
     /**
      * Counts of posts in the given order, with {@code liked} if the user is known. Sends as many calls as necessary.
      */

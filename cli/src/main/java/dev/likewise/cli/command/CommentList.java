@@ -32,10 +32,10 @@ final class CommentList {
     /**
      * Prints one page, or all pages.
      *
-     * @param withPost whether the comments belong to different posts
+     * @param forModerator whether to show the post of each comment, and the version that a verdict needs
      * @param none the note for a list without comments
      */
-    void print(Output output, Function<Place, Answer<CommentPage>> pages, boolean withPost, String none) {
+    void print(Output output, Function<Place, Answer<CommentPage>> pages, boolean forModerator, String none) {
         if (limit < 1 || limit > CommentPage.LIMIT_MAX) {
             throw Failure.usage("--limit: " + limit + " (expected: 1 to " + CommentPage.LIMIT_MAX + ")");
         }
@@ -46,7 +46,7 @@ final class CommentList {
             if (output.isJson()) {
                 output.json(page.body());
             } else {
-                page.value().comments().forEach(comment -> print(output, comment, withPost));
+                page.value().comments().forEach(comment -> print(output, comment, forModerator));
             }
             empty &= page.value().comments().isEmpty();
             next = page.value().next();
@@ -61,22 +61,26 @@ final class CommentList {
         }
     }
 
-    private static void print(Output output, Shown comment, boolean withPost) {
+    /** Prints one comment as text. */
+    static void print(Output output, Shown comment, boolean forModerator) {
+        String name =
+                forModerator && !comment.version().isEmpty() ? comment.id() + "@" + comment.version() : comment.id();
         if (output.isQuiet()) {
-            output.line(Text.printable(comment.id()));
+            output.line(Text.printable(name));
             return;
         }
-        List<String> head = new ArrayList<>(List.of(comment.id(), comment.at(), comment.author()));
-        head.add(String.join(", ", facts(comment, withPost)));
+        List<String> head = new ArrayList<>(List.of(name, comment.at(), comment.author()));
+        head.add(String.join(", ", facts(comment, forModerator)));
         head.removeIf(String::isEmpty);
         output.heading(String.join("  ", head));
         output.quote("  | ", comment.text());
         comment.reasons().forEach(reason -> output.quote("  reported: ", reason));
+        comment.reportedTexts().forEach(text -> output.quote("  text when reported: ", text));
     }
 
-    private static List<String> facts(Shown comment, boolean withPost) {
+    private static List<String> facts(Shown comment, boolean forModerator) {
         List<String> facts = new ArrayList<>();
-        if (withPost) {
+        if (forModerator) {
             facts.add("under " + comment.post());
         }
         if (!comment.mention().isEmpty()) {
@@ -84,6 +88,9 @@ final class CommentList {
         }
         if (!comment.status().equals(Status.VISIBLE.label())) {
             facts.add(comment.status());
+        }
+        if (comment.locked()) {
+            facts.add("locked");
         }
         if (comment.pinned()) {
             facts.add("pinned");

@@ -18,6 +18,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,15 +29,20 @@ import picocli.CommandLine.Parameters;
 /** {@code likewise moderate}. */
 @Command(
         name = "moderate",
-        description = "Lists the comments that wait for a moderator, oldest first, or sets the status of comments."
-                + " Asks an admin port. With --url it asks that port instead, and needs the scope moderate.",
+        description =
+                "Lists the comments that wait for a moderator, oldest first, shows single comments, or sets their status."
+                        + " Asks an admin port. With --url it asks that port instead, and needs the scope moderate.",
         footer = {
             "",
-            "-q prints only the ids of the queue. --json prints one object per page, or per comment that is set.",
+            "A verdict applies only to the text that you have read, so --set takes each comment as ID@VERSION, as this"
+                    + " command prints it. Only --set deleted also accepts a plain ID.",
+            "",
+            "-q prints only ID@VERSION. --json prints one object per page, or per comment that is named.",
             "",
             "Examples:",
             "  likewise moderate",
-            "  likewise moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set visible",
+            "  likewise moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11",
+            "  likewise moderate $id@$version --set visible",
             "  likewise moderate 019b5a3c-7e21-7a40-8c55-0d1f6b2e9a11 --set deleted --yes",
             "  likewise moderate --all --url https://us.example.com --token-file moderator.jwt"
         })
@@ -44,7 +51,7 @@ public final class ModerateCommand extends ClientCommand {
     private static final List<String> STATUSES =
             Arrays.stream(Status.values()).map(Status::label).toList();
 
-    @Parameters(paramLabel = "ID", description = "The comments whose status --set changes.")
+    @Parameters(paramLabel = "ID[@VERSION]", description = "The comments to show, or whose status --set changes.")
     List<String> ids = new ArrayList<>();
 
     @Option(
@@ -65,6 +72,15 @@ public final class ModerateCommand extends ClientCommand {
 
     public ModerateCommand(Shell shell) {
         super(shell);
+    }
+
+    /** A comment as an argument names it. */
+    private record Target(String id, Optional<String> version) {
+        static Target parse(String argument) {
+            String[] parts = argument.split("@", 2);
+            return new Target(
+                    checkComment("ID", parts[0]), parts.length == 1 ? Optional.empty() : Optional.of(parts[1]));
+        }
     }
 
     /** For the help and the Tab key. */
@@ -88,7 +104,7 @@ public final class ModerateCommand extends ClientCommand {
         } else if (ids.isEmpty()) {
             list.print(output, queue(), true, "no comment waits for a moderator");
         } else {
-            throw Failure.usage("say with --set what becomes of the comment: " + String.join(", ", STATUSES));
+            show(output);
         }
         return ExitCode.OK;
     }
@@ -102,6 +118,32 @@ public final class ModerateCommand extends ClientCommand {
         return place -> nearest.call(node -> node.queue(who, place));
     }
 
+    private Function<String, Answer<Shown>> review() {
+        if (urls.isEmpty()) {
+            return adminClient(ONE_NODE)::review;
+        }
+        Who who = whoRequired();
+        Nearest nearest = nearest();
+        return id -> nearest.call(node -> node.review(who, id));
+    }
+
+    private List<Target> targets() {
+        return ids.stream().map(Target::parse).distinct().toList();
+    }
+
+    private void show(Output output) {
+        List<Target> targets = targets();
+        Function<String, Answer<Shown>> review = review();
+        for (Target target : targets) {
+            Answer<Shown> answer = review.apply(target.id());
+            if (output.isJson()) {
+                output.json(answer.body());
+            } else {
+                CommentList.print(output, answer.value(), true);
+            }
+        }
+    }
+
     private void judge(Output output) {
         if (!STATUSES.contains(status)) {
             throw Failure.usage("--set: '" + status + "' (expected: one of " + String.join(", ", STATUSES) + ")");
@@ -109,30 +151,48 @@ public final class ModerateCommand extends ClientCommand {
         if (ids.isEmpty()) {
             throw Failure.usage("ID is missing: name the comments that become " + status);
         }
-        List<String> comments =
-                ids.stream().map(id -> checkComment("ID", id)).distinct().toList();
-        Function<String, Answer<Shown>> verdict = verdict();
+        List<Target> targets = targets();
+        List<String> comments = targets.stream().map(Target::id).toList();
+        BiFunction<String, String, Answer<Shown>> verdict = verdict();
+        boolean deletes = status.equals(Status.DELETED.label());
+        for (Target target : targets) {
+            if (target.version().isEmpty() && !deletes) {
+                throw Failure.usage("VERSION is missing: read the comment with 'likewise moderate " + target.id()
+                        + "', and give the ID@VERSION that it prints");
+            }
+        }
         String what = Text.count(comments.size(), "comment");
         if (confirmation.isDryRun()) {
             output.result(Map.of("dry_run", true, "ids", comments), "would set " + what + " to " + status);
             return;
         }
-        if (status.equals(Status.DELETED.label())) {
+        if (deletes) {
             confirmation.require(
                     shell, "This deletes " + what + " in all regions, for ever.", "delete", "nothing is deleted");
         }
-        for (String id : comments) {
-            Answer<Shown> answer = verdict.apply(id);
+        for (Target target : targets) {
+            String id = target.id();
+            Answer<Shown> answer = target.version()
+                    .map(version -> verdict.apply(id, version))
+                    .orElseGet(() -> deleteCurrentVersion(id, verdict));
             output.result(
                     answer.bodyWithNode(),
                     Text.printable(id + " is now " + answer.value().status() + " (" + answer.label() + ")"));
         }
     }
 
-    private Function<String, Answer<Shown>> verdict() {
+    private Answer<Shown> deleteCurrentVersion(String id, BiFunction<String, String, Answer<Shown>> verdict) {
+        Answer<Shown> current = review().apply(id);
+        return current.value().status().equals(Status.DELETED.label())
+                ? current
+                : verdict.apply(id, current.value().version());
+    }
+
+    /** Sends the verdict for an id and a version. */
+    private BiFunction<String, String, Answer<Shown>> verdict() {
         if (urls.isEmpty()) {
             AdminClient admin = adminClient(ONE_NODE);
-            return id -> admin.judge(id, status);
+            return (id, version) -> admin.judge(id, version, status);
         }
         if (post == null) {
             throw Failure.usage("with --url, --set needs the post of the comments: give --post");
@@ -140,6 +200,6 @@ public final class ModerateCommand extends ClientCommand {
         checkId("post", post);
         Who who = whoRequired();
         Nearest nearest = nearest();
-        return id -> nearest.call(node -> node.comments(who, post).judge(id, status));
+        return (id, version) -> nearest.call(node -> node.comments(who, post).judge(id, version, status));
     }
 }

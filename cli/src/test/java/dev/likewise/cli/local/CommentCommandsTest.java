@@ -11,6 +11,7 @@ import dev.likewise.cli.local.LocalCluster.LocalNode;
 import dev.likewise.cli.local.LocalCluster.Ports;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import java.io.ByteArrayInputStream;
@@ -257,12 +258,13 @@ class CommentCommandsTest {
 
         assertThat(as("mod", "moderate").out())
                 .contains("  ann  under judged, 2 reports\n  | Rude\n  reported: spam\n");
-        assertThat(as("mod", "moderate", "--url", us.http(), "-q").lines()).contains(rude, fine);
+        assertThat(as("mod", "moderate", "--url", us.http(), "-q").lines())
+                .contains(at(rude, "Rude"), at(fine, "Fine"));
 
-        assertThat(as("mod", "moderate", rude, "--set", "filtered").out())
+        assertThat(as("mod", "moderate", at(rude, "Rude"), "--set", "filtered").out())
                 .isEqualTo(rude + " is now filtered (us/us-1)\n");
-        as("mod", "moderate", fine, "--set", "visible", "--url", us.http(), "--post", "judged");
-        assertThat(as("mod", "moderate", "-q").lines()).doesNotContain(rude, fine);
+        as("mod", "moderate", at(fine, "Fine"), "--set", "visible", "--url", us.http(), "--post", "judged");
+        assertThat(as("mod", "moderate", "-q").out()).doesNotContain(rude, fine);
         assertThat(texts("judged")).containsExactly("Fine");
         assertThat(as("ann", "comments", "judged", "--sort", "old").out()).contains("  ann  filtered\n  | Rude\n");
         assertThat(run("ann", "comment", "judged", "Less rude", "--edit", rude).err())
@@ -277,6 +279,26 @@ class CommentCommandsTest {
                         .lines())
                 .hasSize(2);
         assertThat(texts("judged")).isEmpty();
+    }
+
+    private static String at(String id, String text) {
+        return id + "@" + Comment.versionOf(text);
+    }
+
+    @Test
+    void aVerdictOnAnEditedCommentIsRefusedAndTheModeratorSeesBothTexts() {
+        String id = add("ann", "edited", "Before");
+        as("bob", "comment", "edited", "--report", id);
+        as("ann", "comment", "edited", "After", "--edit", id);
+
+        CommandRun stale = run("mod", "moderate", at(id, "Before"), "--set", "visible");
+
+        assertThat(stale.exitCode()).isEqualTo(ExitCode.REFUSED);
+        assertThat(stale.err()).contains("different text");
+        assertThat(as("mod", "moderate", id).out())
+                .startsWith(at(id, "After"))
+                .endsWith("  | After\n  text when reported: Before\n");
+        assertThat(as("mod", "moderate", id, "--url", us.http(), "-q").lines()).containsExactly(at(id, "After"));
     }
 
     @Test
@@ -325,7 +347,7 @@ class CommentCommandsTest {
                 run("bob", "comment", "refusing", "Hm", "--reply", SOME_ID),
                 run("bob", "comment", "closed", "Hm"),
                 run("bob", "like", "refusing", "--reaction", "nope"),
-                run("bob", "moderate", SOME_ID, "--set", "visible"))) {
+                run("bob", "moderate", at(SOME_ID, "Hm"), "--set", "visible"))) {
             assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.REFUSED);
             assertThat(run.err()).hasLineCount(1).doesNotContain("--id", "use a token", "right port");
         }
@@ -345,7 +367,7 @@ class CommentCommandsTest {
                 "comments p --sort best | --sort: 'best' (expected: top, new or old)",
                 "comments p --sort new --replies ID | leave out --sort",
                 "comments p --limit 51 | --limit: 51 (expected: 1 to 50)",
-                "moderate ID | say with --set",
+                "moderate ID --set visible | VERSION is missing",
                 "moderate --set visible | ID is missing",
                 "moderate ID --set nice | (expected: one of visible, pending, filtered, restricted, deleted)",
                 "moderate ID --set visible --url localhost:9 | give --post",

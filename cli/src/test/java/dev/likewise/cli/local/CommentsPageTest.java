@@ -10,6 +10,10 @@ import dev.likewise.node.browser.PageServer;
 import dev.likewise.node.json.JsonObject;
 import dev.likewise.testkit.Slow;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -305,6 +309,20 @@ class CommentsPageTest {
         awaitValue("call('x', 'GET', '/v1/posts/hosted/comments').then(({ comments }) => comments[0].pinned)", true);
     }
 
+    /** The moderation page may connect only to the admin port, so this does not go through the browser. */
+    private void edit(String user, String post, String id) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(us() + "/v1/posts/" + post + "/comments/" + id))
+                .header("X-User-Id", user)
+                .header("Content-Type", "application/json")
+                .method("PATCH", BodyPublishers.ofString("{\"text\":\"edited\"}"))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .sendAsync(request, BodyHandlers.discarding())
+                        .join()
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
     @Test
     void aModeratorWorksThroughTheQueue() {
         URI queue = URI.create(nodes.get(0).text("admin") + "/moderation");
@@ -326,6 +344,12 @@ class CommentsPageTest {
         assertFitsAPhoneAndHasNames();
         clickButton("Show more");
         awaitValue("all('blockquote').length", 22L);
+
+        browser.expectError("409");
+        edit("troll", "judged", browser.find(".queue li").getDomAttribute("data-id"));
+        clickButton("Approve");
+        awaitValue("focused().querySelector('blockquote')?.textContent", "edited");
+        assertThat(browser.find(".queue li").getText()).contains("Text when it was reported:", HOSTILE, "decide again");
 
         clickButton("Delete");
         clickButton("Delete for ever");

@@ -6,6 +6,7 @@ import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Ids;
 import dev.likewise.node.Node;
 import dev.likewise.node.config.NodeConfig;
@@ -162,7 +163,12 @@ public final class Forum implements AutoCloseable {
         call("ann", "PUT " + comments + reply + "/like");
         call("olga", "PUT " + comments + first + "/pin");
         call("dan", "POST " + comments + reply + "/reports", "{\"reason\":\"Dan objects\"}");
-        call("mod", "PUT " + comments + judged + "/status", "{\"status\":\"filtered\"}");
+        call("bob", "PATCH " + comments + reply, JsonText.of(Map.of("text", "Bob answers politely")));
+        call("cy", "POST " + comments + reply + "/reports");
+        call(
+                "mod",
+                "PUT " + comments + judged + "/status",
+                JsonText.of(Map.of("status", "restricted", "version", Comment.versionOf("Cy is rude"))));
     }
 
     /** The answers that the users of {@link #discuss} get. */

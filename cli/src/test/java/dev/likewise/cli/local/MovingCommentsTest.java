@@ -74,7 +74,8 @@ class MovingCommentsTest {
 
         assertThat(target.discussion()).isEqualTo(source.discussion());
         assertThat(String.join("\n", target.discussion()))
-                .contains("Ann says \\\"no\\\"", "Dan objects", "böse", "troll", "\"wow\":1", "\"pinned\":true");
+                .contains("Ann says \\\"no\\\"", "Dan objects", "böse", "troll", "\"wow\":1", "\"pinned\":true")
+                .contains("\"locked\":true", "\"reported_texts\":[\"Bob answers\"]");
         assertThat(lines(target)).containsAll(lines(source));
         assertThat(target.ok("import", ndjson, "--strict", "--json").json().number("added"))
                 .isZero();

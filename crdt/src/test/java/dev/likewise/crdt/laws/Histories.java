@@ -68,7 +68,8 @@ public final class Histories {
                         replica,
                         key,
                         verb,
-                        random.pick(verb == Step.Discuss.Verb.JUDGE ? states : states.subList(0, 2)));
+                        random.pick(
+                                verb == Step.Discuss.Verb.JUDGE ? states : List.of(Status.VISIBLE, Status.RESTRICTED)));
             }
             return kinds && random.coin()
                     ? new Step.React(replica, key, random.coin() ? 0 : random.pick(Values.KINDS))

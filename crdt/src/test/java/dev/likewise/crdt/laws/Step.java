@@ -48,6 +48,7 @@ public sealed interface Step {
             ADD,
             EDIT,
             JUDGE,
+            APPROVE,
             REMOVE
         }
 
@@ -59,12 +60,20 @@ public sealed interface Step {
                     switch (verb) {
                         case ADD -> new Comment(status, "ann", "added").add(HybridTimestamp.ZERO);
                         case EDIT -> Comment.edit("ann", "edited", status);
-                        case JUDGE -> Comment.judge(status);
+                        case JUDGE ->
+                            (old, stamp) ->
+                                    Comment.judge(status, versionIn(old)).apply(old, stamp);
+                        case APPROVE ->
+                            (old, stamp) -> Comment.approve(versionIn(old)).apply(old, stamp);
                         case REMOVE ->
                             (old, stamp) -> Optional.of(old)
                                     .filter(Register::present)
                                     .map(held -> CountingRule.tap(held, false, stamp));
                     });
+        }
+
+        private static String versionIn(Register register) {
+            return Comment.living(register).map(Comment::version).orElse("");
         }
     }
 

@@ -1,11 +1,13 @@
 package dev.likewise.node.api;
 
+import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.store.StoredRegister;
 import dev.likewise.replication.wire.Chain;
@@ -124,9 +126,10 @@ public record Erasure(Kind kind, String id) {
         return named;
     }
 
-    /** As {@link #namedBy(RegisterKey)}, with the author of a comment and the user whom it mentions. */
+    /** As {@link #namedBy(RegisterKey)}, with the author of a comment or of its copy, and the user whom it mentions. */
     public static List<Erasure> namedBy(RegisterKey key, Register register) {
         List<Erasure> named = namedBy(key);
+        named.addAll(authorOfCopy(key, register.body()));
         if (Relation.holdsComments(key.subject().relation())) {
             Comment.living(register).stream()
                     .flatMap(comment -> Stream.of(comment.author(), comment.mention()))
@@ -135,6 +138,15 @@ public record Erasure(Kind kind, String id) {
                     .forEach(user -> named.add(new Erasure(Kind.USER, user)));
         }
         return named;
+    }
+
+    /** The author, if a register holds a {@link ReportedText}; otherwise empty. */
+    public static List<Erasure> authorOfCopy(RegisterKey key, Body body) {
+        return key.subject().relation() == Relation.REPORTED_TEXT
+                ? ReportedText.in(body).stream()
+                        .map(copy -> new Erasure(Kind.USER, copy.author()))
+                        .toList()
+                : List.of();
     }
 
     /**

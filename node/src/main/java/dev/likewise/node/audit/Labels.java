@@ -43,6 +43,7 @@ final class Labels {
             case Relation.BLOCKS -> "blocks";
             case Relation.RESTRICTS -> "restrictions";
             case Relation.REPORT -> "reports";
+            case Relation.REPORTED_TEXT -> "reported texts";
             case Relation.QUEUE -> "queue";
             case Relation.SHARE -> "shares";
             case Relation.SAVE -> "saves";

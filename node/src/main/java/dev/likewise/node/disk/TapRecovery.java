@@ -166,7 +166,9 @@ public final class TapRecovery implements AutoCloseable {
             HybridTimestamp time =
                     isComment ? tap.register().since() : tap.stamp().time();
             Stream<Erasure> posts = commentOf(key).flatMap(this::postsOf).map(post -> new Erasure(Kind.POST, post));
-            if (Stream.concat(Erasure.namedBy(key).stream(), posts).anyMatch(name -> name.covers(reads, time))) {
+            List<Erasure> named = Erasure.namedBy(key);
+            named.addAll(Erasure.authorOfCopy(key, tap.register().body()));
+            if (Stream.concat(named.stream(), posts).anyMatch(name -> name.covers(reads, time))) {
                 return Optional.empty();
             }
             Optional<Comment> comment = isComment ? Comment.living(tap.register()) : Optional.empty();
@@ -191,7 +193,7 @@ public final class TapRecovery implements AutoCloseable {
         private static Stream<String> commentOf(RegisterKey key) {
             String subject = key.subject().id();
             return switch (key.subject().relation()) {
-                case Relation.REPLY, Relation.REPORT -> Stream.of(subject);
+                case Relation.REPLY, Relation.REPORT, Relation.REPORTED_TEXT -> Stream.of(subject);
                 case Relation.WROTE, Relation.QUEUE -> Stream.of(key.member());
                 case Relation.LIKE ->
                     key.subject().isLikesOfComment()

@@ -138,10 +138,11 @@ final class Removal {
         });
     }
 
-    /** Removes a comment's pin, its place in the queue, and its reports, whose reasons may quote it. */
+    /** Removes a comment's pin, its place in the queue, the reported copies of its text, and the reports, which may quote it. */
     private void removeMarksOf(RegisterKey comment) throws InterruptedException {
         String id = comment.member();
         removeAll(Subject.reports(id));
+        removeAll(Subject.reportedTexts(id));
         remove(RegisterKey.queued(id));
         if (comment.subject().relation() == Relation.COMMENT) {
             remove(RegisterKey.pin(comment.subject().id(), id));
@@ -190,7 +191,7 @@ final class Removal {
             }
         });
         if (!last && author.isPresent()) {
-            change(key, Comment.judge(Status.DELETED));
+            change(key, Comment.delete());
         }
         return key;
     }

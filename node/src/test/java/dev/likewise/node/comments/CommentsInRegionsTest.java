@@ -93,6 +93,25 @@ class CommentsInRegionsTest {
     }
 
     @Test
+    void aVerdictPublishesOnlyTheTextThatItJudgedAndWinsOverALaterApproval() {
+        String edited = site.as(us, "alice").comment(post, "harmless");
+        site.as(us, "owner")
+                .call("PUT", "/v1/posts/" + post + "/comment-settings", Map.of("approve_first", true))
+                .is(200);
+        String restricted = site.as(us, "bob").comment(post, "rude");
+
+        duringACut(() -> {
+            site.as(eu, "alice").edit(post, edited, "unseen").is(200);
+            site.as(us, "mod", "moderate").judge(post, edited, "visible").is(200);
+            site.as(us, "mod", "moderate").judge(post, restricted, "restricted").is(200);
+            site.as(eu, "owner").judge(post, restricted, "visible").is(200);
+        });
+
+        everywhere(1, "harmless");
+        site.as(eu, "owner").judge(post, restricted, "visible").is(403);
+    }
+
+    @Test
     void aRetryInAnotherRegionIsOneCommentAndKeepsTheEdit() {
         Map<String, String> body = Map.of("id", Site.newId(), "text", "once");
 

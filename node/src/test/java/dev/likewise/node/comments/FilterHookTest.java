@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
@@ -90,7 +91,8 @@ class FilterHookTest {
 
         assertThat(QUESTIONS)
                 .contains("Bearer s3cret {\"type\":\"comment\",\"post\":\"" + post + "\",\"comment\":\"" + fine
-                        + "\",\"user\":\"alice\",\"text\":\"fine\",\"status\":\"visible\"}");
+                        + "\",\"user\":\"alice\",\"text\":\"fine\",\"version\":\"" + Comment.versionOf("fine")
+                        + "\",\"status\":\"visible\"}");
         assertThat(site.as(node, "").texts(post)).containsExactly("fine");
         site.as(node, "filter", "moderate").judge(post, held, "visible").is(200);
         assertThat(site.as(node, "").texts(post)).containsExactly("fine", "hold");

@@ -5,9 +5,12 @@ import static dev.likewise.node.comments.Site.textsIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Subject;
 import dev.likewise.node.Node;
 import dev.likewise.node.comments.Site.Answer;
 import dev.likewise.node.comments.Site.Person;
+import dev.likewise.replication.store.ShardReader.PresentMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -136,12 +139,139 @@ class ModerationTest extends OnOneNode {
             assertThat(entry.get("reports").asLong()).isEqualTo(2);
             assertThat(entry.get("reasons").toString()).isEqualTo("[\"rude\"]");
         });
-        reader.call("PUT", "/v1/admin/comments/" + id + "/status", Map.of("status", "visible"))
+        reader.call(
+                        "PUT",
+                        "/v1/admin/comments/" + id + "/status",
+                        Map.of("status", "visible", "version", Comment.versionOf("rude")))
                 .is(200);
         bob.call("POST", reports).is(204);
         assertThat(queue()).isEmpty();
         moderator.judge(post, id, "pending").is(200);
         assertThat(queue()).hasSize(1);
+    }
+
+    private void report(Person reporter, String id) {
+        reporter.call("POST", comments(post) + "/" + id + "/reports").is(204);
+    }
+
+    private List<String> reportedTexts() {
+        assertThat(queue()).hasSize(1);
+        return queue().get(0)
+                .get("reported_texts")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    private static List<PresentMember> storedCopies(String id) {
+        return node.reads().members(Subject.reportedTexts(id), "", 100);
+    }
+
+    @Test
+    void aVerdictOnAnEditedTextIsRefusedAndChangesNothing() {
+        author.call("PUT", "/v1/me/hidden-words", Map.of("words", List.of("spam")))
+                .is(200);
+        String id = alice.comment(post, "harmless");
+        report(bob, id);
+        String read = queue().get(0).get("version").asText();
+        alice.edit(post, id, "spam").is(200);
+
+        for (String status : List.of("visible", "deleted")) {
+            moderator.judge(post, id, status, read).isProblem(409, "conflict");
+            reader.call("PUT", "/v1/admin/comments/" + id + "/status", Map.of("status", status, "version", read))
+                    .isProblem(409, "conflict");
+        }
+        moderator
+                .call("PUT", comments(post) + "/" + id + "/status", Map.of("status", "visible"))
+                .is(400);
+
+        assertThat(reader.texts(post)).isEmpty();
+        assertThat(reportedTexts()).containsExactly("harmless");
+        moderator
+                .judge(post, id, "visible", queue().get(0).get("version").asText())
+                .is(200);
+        assertThat(reader.texts(post)).containsExactly("spam");
+    }
+
+    @Test
+    void anApprovalOfAnEditedTextIsRefused() {
+        settings(Map.of("approve_first", true));
+        String id = alice.comment(post, "harmless");
+        String read = author.get(comments(post) + "/" + id).get("version").asText();
+        moderator.judge(post, id, "visible").is(200);
+        alice.edit(post, id, "rude").is(200);
+
+        author.judge(post, id, "visible", read).isProblem(409, "conflict");
+
+        assertThat(reader.texts(post)).isEmpty();
+        author.judge(post, id, "visible").is(200);
+        assertThat(reader.texts(post)).containsExactly("rude");
+    }
+
+    @Test
+    void thePostsAuthorCannotPublishWhatAModeratorHasRestricted() {
+        String id = alice.comment(post, "rude");
+        assertThat(moderator.judge(post, id, "restricted").is(200).get("locked").asBoolean())
+                .isTrue();
+
+        author.judge(post, id, "visible").isProblem(403, "not-allowed");
+
+        assertThat(reader.texts(post)).isEmpty();
+        Map<String, ?> referral = Map.of("status", "restricted", "version", Comment.versionOf("rude"), "locked", false);
+        author.call("PUT", comments(post) + "/" + id + "/status", referral).isProblem(403, "insufficient-scope");
+        moderator.call("PUT", comments(post) + "/" + id + "/status", referral).is(200);
+        author.judge(post, id, "visible").is(200);
+        assertThat(reader.texts(post)).containsExactly("rude");
+    }
+
+    @Test
+    void anEditAllowsANewReportEvenIfItRestoresTheReportedText() {
+        String id = alice.comment(post, "rude");
+        report(bob, id);
+        alice.edit(post, id, "polite").is(200);
+        assertThat(reportedTexts()).containsExactly("rude");
+        moderator.judge(post, id, "visible").is(200);
+        assertThat(storedCopies(id)).isEmpty();
+
+        alice.edit(post, id, "rude").is(200);
+        report(bob, id);
+
+        assertThat(queue())
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.get("reports").asLong()).isOne());
+    }
+
+    @Test
+    void reportedTextsAreStoredOncePerVersionUpToALimitAndDeletedWithTheComment() {
+        String id = alice.comment(post, "first");
+        report(bob, id);
+        report(author, id);
+        assertThat(storedCopies(id)).hasSize(1);
+        for (int i = 0; i < 11; i++) {
+            alice.edit(post, id, "edit " + i).is(200);
+            report(bob, id);
+        }
+        assertThat(storedCopies(id)).hasSize(10);
+        assertThat(reportedTexts()).contains("first");
+
+        alice.delete(post, id).is(204);
+
+        assertThat(storedCopies(id)).isEmpty();
+    }
+
+    @Test
+    void onlyAModeratorReadsAHiddenCommentThatIsNotInTheQueue() {
+        String id = alice.comment(post, "hidden");
+        moderator.judge(post, id, "filtered").is(200);
+
+        assertThat(moderator.get("/v1/moderation/comments/" + id).get("text").asText())
+                .isEqualTo("hidden");
+        author.call("GET", "/v1/moderation/comments/" + id).isProblem(403, "insufficient-scope");
+    }
+
+    @Test
+    void aCommentOfInvisibleCharactersIsRefused() {
+        alice.tryComment(post, "\u3164\u200b\u00a0").isProblem(400, "bad-request");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.ThroughGateway;
@@ -190,8 +191,14 @@ final class Site implements AutoCloseable {
             return call("DELETE", comments(post) + "/" + id);
         }
 
+        /** Sets the status of the version that this node has now. */
         Answer judge(String post, String id, String status) {
-            return call("PUT", comments(post) + "/" + id + "/status", Map.of("status", status));
+            JsonNode current = as(node, "reviewer", "moderate").get("/v1/moderation/comments/" + id);
+            return judge(post, id, status, current.path("version").asText(Comment.versionOf("")));
+        }
+
+        Answer judge(String post, String id, String status, String version) {
+            return call("PUT", comments(post) + "/" + id + "/status", Map.of("status", status, "version", version));
         }
 
         /** The texts on the first page by age; the status in place of the text of a marker. */

@@ -1,5 +1,6 @@
 package dev.likewise.node.http;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.SubjectHash;
 import dev.likewise.node.api.Session;
@@ -41,6 +42,7 @@ final class CommentCases {
                         cases.pins(),
                         cases.reports(),
                         cases.verdicts(cases.call("a verdict", "PUT", "/status")),
+                        cases.approvals(),
                         cases.verdicts(ApiCase.of(
                                 "a verdict",
                                 "PUT",
@@ -48,6 +50,8 @@ final class CommentCases {
                                 "/v1/admin/comments/" + cases.top + "/status")),
                         cases.queue("/v1/moderation/queue"),
                         cases.queue("/v1/admin/comments/queue"),
+                        cases.review("/v1/moderation/comments/"),
+                        cases.review("/v1/admin/comments/"),
                         settings(),
                         list("/v1/me/blocked"),
                         list("/v1/me/restricted"),
@@ -273,14 +277,30 @@ final class CommentCases {
     }
 
     private List<ApiCase> verdicts(ApiCase call) {
-        ApiCase verdict = call.sendingJson("{\"status\":\"filtered\"}");
+        ApiCase verdict = call.sendingJson(
+                "{\"status\":\"restricted\",\"version\":\"" + Comment.versionOf("First!") + "\",\"locked\":true}");
         return List.of(
                 verdict.after(written("u2", top)),
+                verdict.named("a verdict on an edited comment")
+                        .after(written("u2", top))
+                        .after(done("u2", "PATCH", top, TEXT))
+                        .refused(409, "conflict", "version"),
                 verdict.named("a verdict on nothing").refused(404, "not-found"),
                 verdict.named("a verdict on a deleted comment")
                         .after(written("u1", top))
                         .after(deleted())
                         .refused(409, "conflict"));
+    }
+
+    private List<ApiCase> approvals() {
+        String version = "\"version\":\"" + Comment.versionOf("First!") + "\"";
+        return List.of(call("an approval of a locked comment without tokens", "PUT", "/status")
+                .after(running ->
+                        running.send("PUT", "/v1/posts/p1/settings", "u1", "{\"author\":\"u1\",\"hide_count\":false}"))
+                .after(written("u2", top))
+                .after(done("mod", "PUT", top + "/status", "{\"status\":\"restricted\"," + version + "}"))
+                .sendingJson("{\"status\":\"visible\"," + version + "}")
+                .refused(403, "not-allowed"));
     }
 
     private List<ApiCase> queue(String path) {
@@ -289,6 +309,15 @@ final class CommentCases {
                 ApiCase.of("a queue", "GET", path, path)
                         .after(written("u2", top))
                         .after(done("u1", "POST", top + "/reports", "{\"reason\":\"spam\"}")));
+    }
+
+    private List<ApiCase> review(String path) {
+        ApiCase review = ApiCase.of("a comment that was edited after a report", "GET", path + "{id}", path + top);
+        return List.of(
+                review.after(written("u2", top))
+                        .after(done("u1", "POST", top + "/reports", "{\"reason\":\"spam\"}"))
+                        .after(done("u2", "PATCH", top, TEXT)),
+                review.named("a review of an unknown comment").refused(404, "not-found"));
     }
 
     private static List<ApiCase> settings() {

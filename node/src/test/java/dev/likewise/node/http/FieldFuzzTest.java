@@ -2,6 +2,7 @@ package dev.likewise.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.testkit.Slow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +61,7 @@ class FieldFuzzTest {
             "POST " + COMMENT + "/reports?user={}",
             "PUT " + COMMENT + "/status",
             "GET /v1/moderation/queue?cursor={}",
+            "GET /v1/moderation/comments/{}",
             "PUT /v1/posts/{}/comment-settings",
             "PUT /v1/posts/{}/reactions/{}?user={}",
             "PUT /v1/me/shares/{}?user={}",
@@ -101,7 +103,7 @@ class FieldFuzzTest {
             "/reports",
             "{\"reason\":\"it is spam\"}",
             "/status",
-            "{\"status\":\"visible\"}",
+            "{\"status\":\"visible\",\"version\":\"" + Comment.versionOf("First!") + "\"}",
             "/comment-settings",
             "{\"comments\":\"followers\",\"several_reactions\":true}",
             "/hidden-words",

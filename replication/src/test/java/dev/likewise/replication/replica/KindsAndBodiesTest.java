@@ -149,7 +149,8 @@ class KindsAndBodiesTest {
         cluster.deliverAll();
 
         assertThat(afterWaiting(Comment.edit("ann", "older", Status.VISIBLE))).isEqualTo(TapResult.Kind.SUPERSEDED);
-        assertThat(afterWaiting(Comment.judge(Status.PENDING))).isEqualTo(TapResult.Kind.SUPERSEDED);
+        assertThat(afterWaiting(Comment.judge(Status.PENDING, Comment.versionOf("second"))))
+                .isEqualTo(TapResult.Kind.SUPERSEDED);
         assertThat(afterWaiting(Comment.delete("ann"))).isEqualTo(TapResult.Kind.CHANGED);
     }
 

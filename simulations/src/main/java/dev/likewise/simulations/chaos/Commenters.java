@@ -1,6 +1,7 @@
 package dev.likewise.simulations.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.likewise.crdt.Comment;
 import dev.likewise.node.http.comments.CommentIds;
 import dev.likewise.simulations.chaos.Cluster.Site;
 import dev.likewise.simulations.chaos.check.Entry;
@@ -115,7 +116,12 @@ final class Commenters {
         HttpRequest request = switch (act) {
             case ADD -> request("POST", all, comment.author(), body(comment));
             case EDIT -> request("PATCH", one, comment.author(), Map.of("text", value));
-            case JUDGE -> request("PUT", one + "/status", MODERATOR, Map.of("status", value));
+            case JUDGE ->
+                request(
+                        "PUT",
+                        one + "/status",
+                        MODERATOR,
+                        Map.of("status", value, "version", versionAt(site, comment)));
             case DELETE -> request("DELETE", one, comment.author(), Map.of());
         };
         long begin = stage.recorder().now();
@@ -134,6 +140,15 @@ final class Commenters {
                         outcome,
                         status));
         return outcome;
+    }
+
+    /** The version that a moderator reads at a node. If the node does not respond, it is that of the first text. */
+    private String versionAt(Site site, Sent comment) throws InterruptedException {
+        return stage.http()
+                .send(request("GET", site.url() + "/v1/moderation/comments/" + comment.id(), MODERATOR, Map.of()))
+                .filter(response -> response.statusCode() == 200)
+                .map(response -> Http.json(response.body()).path("version").textValue())
+                .orElse(Comment.versionOf(comment.text()));
     }
 
     private static Map<String, String> body(Sent comment) {

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Stamp;
@@ -41,14 +42,18 @@ final class Attempt extends Input.Tap {
     private Durability durability = Durability.NODE;
     private long seq;
 
-    /** @param done called once when the state is no longer pending */
-    Attempt(Request request, ReplicaId taker, Fence fence, long forwardedMicros, Consumer<Attempt> done) {
-        super(
-                request.tap.key(),
-                request.tap.present(),
-                request.tap.session(),
-                request.tap.ageMicros(),
-                request.tap.deed().change());
+    /**
+     * @param change the code that carries out the request's deed
+     * @param done called once when the state is no longer pending
+     */
+    Attempt(
+            Request request,
+            Optional<Change> change,
+            ReplicaId taker,
+            Fence fence,
+            long forwardedMicros,
+            Consumer<Attempt> done) {
+        super(request.tap.key(), request.tap.present(), request.tap.session(), request.tap.ageMicros(), change);
         this.request = request;
         this.taker = taker;
         this.fence = fence;

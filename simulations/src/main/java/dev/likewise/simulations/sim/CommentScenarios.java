@@ -26,6 +26,16 @@ final class CommentScenarios {
                     Plan.calm(3),
                     CommentScenarios::deletedAndAnswered),
             new Scenario(
+                    "verdict-on-an-edited-comment",
+                    "a moderator approves a text that its author has edited, in the same region and across a partition",
+                    Plan.calm(2),
+                    CommentScenarios::verdictOnEditedComment),
+            new Scenario(
+                    "approval-against-a-verdict",
+                    "a moderator restricts a comment; the post's author approves it across a partition, and again later",
+                    Plan.calm(2),
+                    CommentScenarios::approvalAgainstVerdict),
+            new Scenario(
                     "reaction-changed-during-a-cut",
                     "a user changes one reaction in two regions that are cut off from each other",
                     Plan.calm(2),
@@ -60,11 +70,33 @@ final class CommentScenarios {
         act(cluster, 0, Verb.DELETE, COMMENT);
         act(cluster, 1, Verb.ADD, REPLY);
         act(cluster, 1, Verb.EDIT, COMMENT);
-        act(cluster, 2, Verb.JUDGE, COMMENT);
+        act(cluster, 2, Verb.JUDGE, Status.VISIBLE, deed(Verb.EDIT).text());
         cluster.require("all five changes were written", cluster.counter(Counter.COMMENT_CHANGES) == 5);
         cluster.converge();
         requireDeleted(cluster);
         requireCounts(cluster, REPLY.subject(), Status.VISIBLE.kind(), 1);
+    }
+
+    private static void verdictOnEditedComment(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, Status.VISIBLE, "harmless");
+        cluster.cut(0, 1);
+        act(cluster, 0, Verb.EDIT, Status.FILTERED, "spam");
+        act(cluster, 0, Verb.JUDGE, Status.VISIBLE, "harmless");
+        act(cluster, 1, Verb.JUDGE, Status.VISIBLE, "harmless");
+        cluster.converge();
+        requireComment(cluster, Status.VISIBLE, "harmless");
+    }
+
+    private static void approvalAgainstVerdict(Cluster cluster) {
+        act(cluster, 0, Verb.ADD, Status.RESTRICTED, "rude");
+        cluster.cut(0, 1);
+        act(cluster, 0, Verb.JUDGE, Status.RESTRICTED, "rude");
+        act(cluster, 1, Verb.APPROVE, Status.VISIBLE, "rude");
+        cluster.require("the verdict and the approval were written", cluster.counter(Counter.COMMENT_CHANGES) == 3);
+        cluster.converge();
+        act(cluster, 1, Verb.APPROVE, Status.VISIBLE, "rude");
+        cluster.converge();
+        requireComment(cluster, Status.RESTRICTED, "rude");
     }
 
     private static void reactionChanged(Cluster cluster) {
@@ -135,6 +167,24 @@ final class CommentScenarios {
     private static void act(Cluster cluster, int node, Verb verb, RegisterKey key) {
         cluster.simulation.workload.tap(key, verb != Verb.REMOVE, deed(verb), node, 0, false);
         cluster.run(500);
+    }
+
+    private static void act(Cluster cluster, int node, Verb verb, Status status, String text) {
+        cluster.simulation.workload.tap(COMMENT, true, new Deed(verb, status.kind(), text, MADE), node, 0, false);
+        cluster.run(500);
+    }
+
+    private static void requireComment(Cluster cluster, Status status, String text) {
+        for (SimNode node : cluster.world.nodes) {
+            Comment held = Comment.in(cluster.shard(node.index)
+                            .registers(List.of(COMMENT))
+                            .get(0)
+                            .register())
+                    .orElseThrow();
+            cluster.require(
+                    "the comment is " + status.label() + " and has the text that was judged",
+                    held.status() == status && held.text().equals(text));
+        }
     }
 
     private static void react(Cluster cluster, int node, int kind) {

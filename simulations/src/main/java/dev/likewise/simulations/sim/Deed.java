@@ -14,7 +14,7 @@ import java.util.Optional;
  * What a tap says beside "present" or "absent": a reaction, or a change of a comment.
  *
  * @param kind the reaction, or the kind of the comment's status
- * @param text the text of an addition or an edit
+ * @param text the text of an addition or an edit, or the text that a verdict or an approval was made for
  * @param made the time in the comment's id
  */
 record Deed(Verb verb, int kind, String text, HybridTimestamp made) {
@@ -29,6 +29,8 @@ record Deed(Verb verb, int kind, String text, HybridTimestamp made) {
         ADD,
         EDIT,
         JUDGE,
+        /** The post's author publishes a restricted comment. */
+        APPROVE,
         DELETE,
         /** Makes a tombstone of a comment, as a node does for a forgotten post. */
         REMOVE
@@ -60,7 +62,8 @@ record Deed(Verb verb, int kind, String text, HybridTimestamp made) {
                     case REACT -> CountingRule.put(kind, Body.NONE);
                     case ADD -> new Comment(Status.ofKind(kind), AUTHOR, text).add(made);
                     case EDIT -> Comment.edit(AUTHOR, text, Status.ofKind(kind));
-                    case JUDGE -> Comment.judge(Status.ofKind(kind));
+                    case JUDGE -> Comment.judge(Status.ofKind(kind), Comment.versionOf(text));
+                    case APPROVE -> Comment.approve(Comment.versionOf(text));
                     case DELETE -> Comment.delete(AUTHOR);
                     case REMOVE -> this::remove;
                 });
@@ -77,7 +80,9 @@ record Deed(Verb verb, int kind, String text, HybridTimestamp made) {
         return switch (verb) {
             case TAP, REACT -> true;
             case ADD -> old.isNever() && made.compareTo(horizon) > 0;
-            case EDIT, JUDGE, DELETE -> isAlive(old);
+            case EDIT, DELETE -> isAlive(old);
+            case JUDGE -> isAlive(old) && hasText(old);
+            case APPROVE -> awaitsApproval(old) && hasText(old);
             case REMOVE -> old.present() && old.stamp().time().compareTo(made) >= 0;
         };
     }
@@ -86,12 +91,20 @@ record Deed(Verb verb, int kind, String text, HybridTimestamp made) {
     boolean isDoneIn(Register written, Register old) {
         return switch (verb) {
             case TAP -> written.kind() == (written.present() ? old.kind() : 0);
-            case REACT, JUDGE -> written.kind() == kind;
+            case REACT -> written.kind() == kind;
+            case JUDGE -> written.kind() == kind && hasText(written) && !awaitsApproval(written);
+            case APPROVE -> written.kind() == Status.VISIBLE.kind() && hasText(written) && awaitsApproval(old);
             case ADD -> written.kind() == kind && hasText(written);
             case EDIT ->
                 written.kind() == (old.kind() == Status.VISIBLE.kind() ? kind : old.kind()) && hasText(written);
             case DELETE, REMOVE -> !isAlive(written) && written.body().size() == 0;
         };
+    }
+
+    private static boolean awaitsApproval(Register comment) {
+        return Comment.living(comment)
+                .filter(held -> held.status() == Status.RESTRICTED && !held.locked())
+                .isPresent();
     }
 
     private boolean hasText(Register comment) {

@@ -2,6 +2,7 @@ package dev.likewise.simulations.sim;
 
 import dev.likewise.crdt.PnVector;
 import dev.likewise.crdt.Register;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.replication.replica.Outcome;
@@ -10,6 +11,7 @@ import dev.likewise.replication.store.Commit;
 import dev.likewise.replication.store.Commit.RegisterWrite;
 import dev.likewise.replication.store.ShardReader;
 import dev.likewise.simulations.sim.Counters.Counter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,15 +72,53 @@ final class KindLaws {
     static void requireDeleted(World world, SimNode node, Stream<Attempt> safe) {
         safe.filter(attempt -> attempt.isWritten() && attempt.deed().isFinal()).forEach(attempt -> {
             int shard = world.shardOf(attempt.key());
-            Register held = node.store()
-                    .shard(shard)
-                    .registers(List.of(attempt.key()))
-                    .get(0)
-                    .register();
+            Register held = held(world, node, attempt.key());
             if (Deed.isAlive(held)) {
                 throw new LawBroken(STAYS_DELETED, node, shard, Story.register(held) + " after " + attempt);
             }
         });
+    }
+
+    /**
+     * After convergence, a comment with an acknowledged verdict is deleted or descends from a verdict. An edit or an
+     * approval can therefore follow a moderator's decision, but never wins against one that it has not seen.
+     */
+    static void requireVerdictsWin(World world, SimNode node, List<Attempt> attempts) {
+        Map<RegisterKey, Map<Register, Attempt>> writers = new HashMap<>();
+        attempts.stream()
+                .filter(attempt -> attempt.isWritten() && attempt.deed().isOfComment())
+                .forEach(attempt -> writers.computeIfAbsent(attempt.key(), first -> new HashMap<>())
+                        .put(attempt.result().register(), attempt));
+        for (Attempt verdict : attempts) {
+            if (verdict.isWritten()
+                    && verdict.state() == Attempt.State.ANSWERED
+                    && verdict.deed().verb() == Deed.Verb.JUDGE) {
+                Register held = held(world, node, verdict.key());
+                if (Deed.isAlive(held) && !descendsFromVerdict(held, writers.get(verdict.key()))) {
+                    throw new LawBroken(
+                            "a verdict wins over every edit and approval that has not seen a verdict",
+                            node,
+                            world.shardOf(verdict.key()),
+                            Story.register(held) + " after " + verdict);
+                }
+            }
+        }
+    }
+
+    private static boolean descendsFromVerdict(Register register, Map<Register, Attempt> writers) {
+        Attempt writer = writers.get(register);
+        while (writer != null && writer.deed().verb() != Deed.Verb.JUDGE) {
+            writer = writers.get(writer.result().before());
+        }
+        return writer != null;
+    }
+
+    private static Register held(World world, SimNode node, RegisterKey key) {
+        return node.store()
+                .shard(world.shardOf(key))
+                .registers(List.of(key))
+                .get(0)
+                .register();
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.Comment;
+import dev.likewise.crdt.Comment.Status;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.PnCounter;
@@ -90,6 +93,38 @@ enum Mutation {
     SETTLED_WITHOUT_RANK(BrokenRule.SETTLED_WITHOUT_RANK, "retry-of-a-purged-comment"),
     COMMENT_BELOW_HORIZON(BrokenRule.COMMENT_BELOW_HORIZON, "retry-of-a-purged-comment"),
     LATE_DELETION_LOSES(BrokenRule.LATE_DELETION_LOSES, "deletion-that-comes-late"),
+    /** A verdict applies to whatever text the comment has. */
+    VERDICT_IGNORES_VERSION(null, "verdict-on-an-edited-comment") {
+        @Override
+        Optional<Change> change(Deed deed) {
+            return deed.verb() != Deed.Verb.JUDGE
+                    ? deed.change()
+                    : Optional.of((old, stamp) -> Comment.living(old)
+                            .flatMap(held -> Comment.judge(Status.ofKind(deed.kind()), held.version())
+                                    .apply(old, stamp)));
+        }
+    },
+    /** The post's author can approve a comment that a moderator has restricted. */
+    VERDICT_DOES_NOT_LOCK(null, "approval-against-a-verdict") {
+        @Override
+        Optional<Change> change(Deed deed) {
+            return deed.verb() == Deed.Verb.JUDGE && deed.kind() == Status.RESTRICTED.kind()
+                    ? Optional.of(Comment.referToAuthor(Comment.versionOf(deed.text())))
+                    : deed.change();
+        }
+    },
+    /** An approval has the rank of a verdict, so it wins over an earlier one in another region. */
+    APPROVAL_RANKS_AS_VERDICT(null, "approval-against-a-verdict") {
+        @Override
+        Optional<Change> change(Deed deed) {
+            Change verdict = Comment.judge(Status.VISIBLE, Comment.versionOf(deed.text()));
+            return deed.verb() != Deed.Verb.APPROVE
+                    ? deed.change()
+                    : deed.change()
+                            .map(approval -> (old, stamp) ->
+                                    approval.apply(old, stamp).flatMap(allowed -> verdict.apply(old, stamp)));
+        }
+    },
     /** The column of another replica is merged into the own column as well. */
     OWN_COLUMN_OVERWRITTEN(null) {
         @Override
@@ -510,6 +545,11 @@ enum Mutation {
 
     /** May change a request on its way to a home. */
     void forward(Forward.Builder forward) {}
+
+    /** The code that carries out a deed. */
+    Optional<Change> change(Deed deed) {
+        return deed.change();
+    }
 
     /** The fence with which a node takes a tap. */
     Fence fence(Fence right) {

@@ -83,6 +83,7 @@ final class RestLaws {
                 world,
                 world.node(0),
                 workload.attempts().stream().filter(attempt -> attempt.state() == Attempt.State.ANSWERED));
+        KindLaws.requireVerdictsWin(world, world.node(0), workload.attempts());
         requireWinners();
         requireWishes();
     }

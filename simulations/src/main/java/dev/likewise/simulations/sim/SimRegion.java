@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.replication.proto.Forward;
 import dev.likewise.replication.proto.ForwardAnswer;
 import dev.likewise.replication.proto.ForwardedTap;
@@ -202,7 +203,8 @@ final class SimRegion implements Region.Host {
     }
 
     private void take(Request request, Fence fence, long forwardedMicros, Consumer<Attempt> then) {
-        Attempt attempt = new Attempt(request, node.id, world.mutation.fence(fence), forwardedMicros, ended -> {
+        Optional<Change> change = world.mutation.change(request.tap.deed());
+        Attempt attempt = new Attempt(request, change, node.id, world.mutation.fence(fence), forwardedMicros, ended -> {
             unanswered.remove(ended);
             then.accept(ended);
             request.tap.receiptKey().ifPresent(this::release);

@@ -1,5 +1,6 @@
 package dev.likewise.simulations.sim;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Register;
@@ -38,6 +39,7 @@ final class Workload {
             Deed.Verb.EDIT,
             Deed.Verb.JUDGE,
             Deed.Verb.JUDGE,
+            Deed.Verb.APPROVE,
             Deed.Verb.DELETE);
 
     /** A comment or a reply, and the time in its id. */
@@ -124,6 +126,9 @@ final class Workload {
         int status =
                 random.coin() ? Status.VISIBLE.kind() : random.between(Status.VISIBLE.kind(), Status.RESTRICTED.kind());
         String text = "text " + world.requests.size() + (random.chance(LONG_TEXT_PERCENT) ? "!".repeat(1_000) : "");
+        if (verb == Deed.Verb.JUDGE || verb == Deed.Verb.APPROVE) {
+            text = textAt(node, remark.key());
+        }
         tap(
                 remark.key(),
                 verb != Deed.Verb.REMOVE,
@@ -131,6 +136,17 @@ final class Workload {
                 node,
                 ageMicros,
                 random.chance(plan.sessionPercent()));
+    }
+
+    /** The text that a node shows. It may change before the request arrives, or a retry may go to another node. */
+    private String textAt(int node, RegisterKey key) {
+        Register held = world.node(node)
+                .store()
+                .shard(world.shardOf(key))
+                .registers(List.of(key))
+                .get(0)
+                .register();
+        return Comment.living(held).map(Comment::text).orElse("");
     }
 
     /** One tap of a user, with retries. Returns the first request. */

@@ -5,6 +5,7 @@ import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Change;
 import dev.likewise.node.api.Erasure;
@@ -39,6 +40,8 @@ enum DumpSetting {
     WROTE(Relation.WROTE, Part.USER, Part.COMMENT),
     PIN(Relation.PINNED, Part.POST, Part.COMMENT),
     REPORT(Relation.REPORT, Part.COMMENT, Part.USER),
+    /** A copy of a reported text. The line's user is the comment's author, and the member comes from the text. */
+    REPORTED_TEXT(Relation.REPORTED_TEXT, Part.COMMENT, Part.USER),
     QUEUED(Relation.QUEUE, Part.FLAG, Part.COMMENT),
     COMMENT_SETTINGS(Relation.COMMENT_SETTINGS, Part.POST, Part.FLAG),
     HIDDEN_WORDS(Relation.HIDDEN_WORDS, Part.USER, Part.FLAG),
@@ -130,7 +133,12 @@ enum DumpSetting {
     }
 
     private boolean hasValue() {
-        return this == COMMENT || this == REPORT || this == COMMENT_SETTINGS || this == HIDDEN_WORDS || this == VIEWERS;
+        return this == COMMENT
+                || this == REPORT
+                || this == REPORTED_TEXT
+                || this == COMMENT_SETTINGS
+                || this == HIDDEN_WORDS
+                || this == VIEWERS;
     }
 
     /** Refuses the texts of a line if one is missing, too many, or wrong. */
@@ -151,7 +159,9 @@ enum DumpSetting {
         if (this == AUTHOR && user.startsWith(Relation.VISITOR_PREFIX)) {
             throw new IllegalArgumentException("user: a visitor cannot be an author, because everybody sees authors");
         }
-        if (this != COMMENT) {
+        if (this == REPORTED_TEXT) {
+            DumpValues.reportedText(user, value);
+        } else if (this != COMMENT) {
             DumpValues.body(relation, value);
         } else if (Written.read(user, value).parent().equals(key)) {
             throw new IllegalArgumentException("parent: the comment itself (expected: a top comment)");
@@ -172,6 +182,10 @@ enum DumpSetting {
                     date,
                     comment.status().kind(),
                     comment.body(written.rank()));
+        }
+        if (this == REPORTED_TEXT) {
+            ReportedText copy = DumpValues.reportedText(line.user(), line.settingValue());
+            return new Dated(copy.key(line.settingKey()), 1, date, 0, copy.body());
         }
         Body body = DumpValues.body(relation, line.settingValue());
         if (this == VIEWERS) {
@@ -225,6 +239,13 @@ enum DumpSetting {
                             set.relation() == Relation.REPLY ? id : "",
                             change.body().rank())
                     .value();
+        } else if (this == REPORTED_TEXT) {
+            Optional<ReportedText> copy = ReportedText.in(change.body());
+            if (copy.isEmpty()) {
+                return Optional.empty();
+            }
+            user = copy.get().author();
+            value = DumpValues.value(copy.get());
         }
         // Of these the last change decides who wins. The others show since when they exist.
         boolean byVersion = hasValue() || has(Part.FLAG) || this == AUTHOR || this == ADOPTED;

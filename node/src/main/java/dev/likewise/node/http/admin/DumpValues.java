@@ -6,6 +6,8 @@ import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.HybridTimestamp;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
+import dev.likewise.crdt.Report;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.node.http.comments.CommentIds;
 import dev.likewise.node.http.comments.CommentsApi;
 import dev.likewise.node.http.comments.HiddenWords;
@@ -34,6 +36,7 @@ final class DumpValues {
     private static final String PARENT = "parent";
     private static final String MENTION = "mention";
     private static final String EDITED = "edited_ms";
+    private static final String LOCKED = "locked";
     private static final String RANK = "rank";
     private static final String REASON = "reason";
     private static final String SKETCH = "sketch";
@@ -50,7 +53,7 @@ final class DumpValues {
     record Written(Comment comment, String parent, long rank) {
         /** @param author the user of the line; empty for a deleted comment */
         static Written read(String author, String value) {
-            JsonFields fields = fields(value, STATUS, TEXT, PARENT, MENTION, EDITED, RANK);
+            JsonFields fields = fields(value, STATUS, TEXT, PARENT, MENTION, EDITED, LOCKED, RANK);
             String[] labels = Arrays.stream(Status.values()).map(Status::label).toArray(String[]::new);
             Status status = Status.valueOf(
                     fields.oneOf(STATUS, Status.VISIBLE.label(), labels).toUpperCase(Locale.ROOT));
@@ -60,19 +63,16 @@ final class DumpValues {
                 require(author.isEmpty(), "user: a deleted comment has none");
                 return new Written(Comment.DELETED, parent, Body.FINAL);
             }
-            String text = CommentsApi.plainText(TEXT, fields.text(TEXT), Comment.TEXT_BYTES_MAX);
+            String text = CommentsApi.commentText(TEXT, fields.text(TEXT));
             String mention = fields.has(MENTION) ? Ids.check(MENTION, fields.text(MENTION)) : "";
-            long edited = fields.integer(EDITED, 0);
+            long edited = editedMillis(fields);
             long rank = fields.integer(RANK, 1);
             require(!author.isEmpty(), "user: missing");
             require(!author.startsWith(Relation.VISITOR_PREFIX), "user: a visitor cannot write a comment");
-            require(!text.isBlank(), "text: empty (expected: at least one character that is no space)");
             require(mention.isEmpty() || !parent.isEmpty(), "mention: only a reply has one");
-            require(
-                    edited >= 0 && edited <= HybridTimestamp.MAX_MICROS / 1_000,
-                    "edited_ms: out of range (expected: milliseconds since 1970)");
             require(rank >= 1 && rank < Body.FINAL, "rank: out of range (expected: that of an export, or none)");
-            return new Written(new Comment(status, author, text, mention, edited), parent, rank);
+            return new Written(
+                    new Comment(status, author, text, mention, edited, fields.flag(LOCKED, false)), parent, rank);
         }
 
         String value() {
@@ -82,6 +82,7 @@ final class DumpValues {
             json.put(PARENT, parent);
             json.put(MENTION, comment.mention());
             json.put(EDITED, comment.editedMillis() == 0 ? "" : comment.editedMillis());
+            json.put(LOCKED, comment.locked() ? true : "");
             json.put(RANK, rank == 1 || rank == Body.FINAL ? "" : rank);
             json.values().removeIf(""::equals);
             return JsonText.of(json);
@@ -90,27 +91,46 @@ final class DumpValues {
 
     /** The value for the body of a register that is no comment; empty if its relation has no bodies. */
     static String value(int relation, Body body) {
-        String text = new String(body.bytes(), StandardCharsets.UTF_8);
         return switch (relation) {
-            case Relation.COMMENT_SETTINGS -> text;
+            case Relation.COMMENT_SETTINGS -> new String(body.bytes(), StandardCharsets.UTF_8);
             case Relation.HIDDEN_WORDS -> JsonText.of(Map.of(WORDS, HiddenWords.in(body)));
-            case Relation.REPORT -> JsonText.of(Map.of(REASON, text));
+            case Relation.REPORT -> value(Report.in(body).orElse(new Report("", 0)));
             case Relation.VIEWERS ->
                 JsonText.of(Map.of(SKETCH, Base64.getEncoder().encodeToString(body.bytes())));
             default -> "";
         };
     }
 
-    /** The reverse of {@link #value}. */
+    private static String value(Report report) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put(REASON, report.reason());
+        if (report.editedMillis() != 0) {
+            json.put(EDITED, report.editedMillis());
+        }
+        return JsonText.of(json);
+    }
+
+    /** The value for a reported text, whose author is the user of the line. */
+    static String value(ReportedText copy) {
+        return JsonText.of(Map.of(TEXT, copy.text()));
+    }
+
+    /** The reverse of {@link #value(ReportedText)}. */
+    static ReportedText reportedText(String author, String value) {
+        return new ReportedText(
+                author, CommentsApi.commentText(TEXT, fields(value, TEXT).text(TEXT)));
+    }
+
+    /** The reverse of {@link #value(int, Body)}. */
     static Body body(int relation, String value) {
         return switch (relation) {
             case Relation.COMMENT_SETTINGS ->
                 PostPolicy.inRequest(Ids.utf8(value)).toBody();
             case Relation.HIDDEN_WORDS -> HiddenWords.toBody(HiddenWords.inRequest(Ids.utf8(value)));
             case Relation.REPORT -> {
-                String reason = fields(value, REASON).text(REASON);
-                yield Body.of(
-                        Body.UNRANKED, Ids.utf8(CommentsApi.plainText(REASON, reason, CommentsApi.REASON_BYTES_MAX)));
+                JsonFields fields = fields(value, REASON, EDITED);
+                String reason = CommentsApi.plainText(REASON, fields.text(REASON), CommentsApi.REASON_BYTES_MAX);
+                yield new Report(reason, editedMillis(fields)).body();
             }
             case Relation.VIEWERS ->
                 Body.of(
@@ -118,6 +138,14 @@ final class DumpValues {
                         Base64.getDecoder().decode(fields(value, SKETCH).text(SKETCH)));
             default -> Body.NONE;
         };
+    }
+
+    private static long editedMillis(JsonFields fields) {
+        long edited = fields.integer(EDITED, 0);
+        require(
+                edited >= 0 && edited <= HybridTimestamp.MAX_MICROS / 1_000,
+                "edited_ms: out of range (expected: milliseconds since 1970)");
+        return edited;
     }
 
     private static JsonFields fields(String value, String... known) {

@@ -107,6 +107,7 @@ final class Importer {
 
     private boolean isForgotten(DumpLine line, Dated tap) {
         List<Erasure> named = Erasure.namedBy(tap.key());
+        named.addAll(Erasure.authorOfCopy(tap.key(), tap.body()));
         if (line.isAboutComment()) {
             named.add(new Erasure(Erasure.Kind.POST, line.post()));
         }
@@ -132,7 +133,7 @@ final class Importer {
         if (authorGone) {
             comment = Comment.DELETED;
         } else if (isForgotten(comment.mention(), tap)) {
-            comment = new Comment(comment.status(), comment.author(), comment.text(), "", comment.editedMillis());
+            comment = comment.withoutMention();
         }
         int kind = comment.status().kind();
         Body body = comment.body(tap.body().rank());

@@ -3,6 +3,7 @@ package dev.likewise.node.http.comments;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.likewise.crdt.Body;
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Register;
 import dev.likewise.crdt.RegisterKey;
@@ -76,6 +77,7 @@ final class Admission {
                             }
                             json.writeStringField("user", discussion.viewer());
                             json.writeStringField("text", draft.text());
+                            json.writeStringField("version", Comment.versionOf(draft.text()));
                             json.writeStringField("status", byAuthor.label());
                         },
                         asker,

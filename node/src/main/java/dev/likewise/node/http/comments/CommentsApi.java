@@ -5,6 +5,7 @@ import static io.netty.handler.codec.http.HttpMethod.PATCH;
 import static io.netty.handler.codec.http.HttpMethod.POST;
 import static io.netty.handler.codec.http.HttpMethod.PUT;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.Ids;
 import dev.likewise.crdt.Relation;
@@ -25,6 +26,7 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Response;
 import dev.likewise.node.http.server.RouteSpec;
+import dev.likewise.node.text.UnicodeText;
 import dev.likewise.replication.replica.Outcome.TapResult;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -44,6 +46,7 @@ public final class CommentsApi implements AutoCloseable {
     private final PageRoutes pages;
     private final WriteRoutes writes;
     private final ModerationRoutes moderation;
+    private final QueueRoutes queue;
     private final AuthorRoutes authors;
 
     public CommentsApi(HttpBackend.Core backend, Services services, RateLimits rates, CommentSettings settings) {
@@ -52,6 +55,7 @@ public final class CommentsApi implements AutoCloseable {
         this.pages = new PageRoutes(services, rankings);
         this.writes = new WriteRoutes(services, backend.receipts(), rates, settings.editMillis());
         this.moderation = new ModerationRoutes(services, rates);
+        this.queue = new QueueRoutes(services);
         this.authors = new AuthorRoutes(services);
     }
 
@@ -70,7 +74,8 @@ public final class CommentsApi implements AutoCloseable {
                 RouteSpec.change(DELETE, COMMENT + "/pin", authors::pin),
                 RouteSpec.changeWithBody(POST, COMMENT + "/reports", moderation::report),
                 RouteSpec.changeWithBody(PUT, COMMENT + "/status", moderation::setStatus),
-                RouteSpec.get("/v1/moderation/queue", moderation::queue),
+                RouteSpec.get("/v1/moderation/queue", queue::page),
+                RouteSpec.get("/v1/moderation/comments/{id}", queue::one),
                 RouteSpec.get("/v1/posts/{post}/comment-settings", authors::policy),
                 RouteSpec.changeWithBody(PUT, "/v1/posts/{post}/comment-settings", authors::changePolicy),
                 RouteSpec.get("/v1/me/blocked", authors.list(Relation.BLOCKS)),
@@ -86,7 +91,8 @@ public final class CommentsApi implements AutoCloseable {
     /** The admin port's routes. */
     public List<RouteSpec> adminRoutes() {
         return onceJoined(
-                RouteSpec.get("/v1/admin/comments/queue", moderation::queueAsAdmin),
+                RouteSpec.get("/v1/admin/comments/queue", queue::pageAsAdmin),
+                RouteSpec.get("/v1/admin/comments/{id}", queue::oneAsAdmin),
                 RouteSpec.changeWithBody(PUT, "/v1/admin/comments/{id}/status", moderation::setStatusAsAdmin));
     }
 
@@ -146,11 +152,21 @@ public final class CommentsApi implements AutoCloseable {
             throw ProblemException.field(
                     field, field + ": " + bytes + " bytes of UTF-8 (expected: at most " + bytesMax + ")");
         }
-        if (text.codePoints()
-                .anyMatch(c -> Character.getType(c) == Character.SURROGATE
-                        || (Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0))) {
+        if (!UnicodeText.isPlain(text)) {
             throw ProblemException.field(
                     field, field + ": holds a control character, or is not valid Unicode (expected: plain text)");
+        }
+        return text;
+    }
+
+    /**
+     * Returns a text that is valid for a comment.
+     *
+     * @throws ProblemException 400 as for {@link #plainText}, or if the text has no visible character
+     */
+    public static String commentText(String field, String text) {
+        if (UnicodeText.isBlank(plainText(field, text, Comment.TEXT_BYTES_MAX))) {
+            throw ProblemException.field(field, field + ": empty (expected: at least one visible character)");
         }
         return text;
     }

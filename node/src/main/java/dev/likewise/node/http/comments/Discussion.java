@@ -116,6 +116,11 @@ final class Discussion {
                 .findFirst();
     }
 
+    /** The discussion that contains a comment or a reply, without a viewer; empty if it has not arrived here. */
+    static Optional<Discussion> containing(LikeReader reader, String id) {
+        return postOf(reader, id).map(post -> new Discussion(reader, post, null, Session.EMPTY));
+    }
+
     /** The name under which a session remembers that its user has written or deleted a comment. */
     static String inSession(String id) {
         return "~wrote:" + id;
@@ -303,7 +308,9 @@ final class Discussion {
             json.plain(",\"author\":")
                     .string(comment.author())
                     .plain(",\"text\":")
-                    .string(comment.text());
+                    .string(comment.text())
+                    .plain(",\"version\":")
+                    .string(comment.version());
         }
         if (!comment.mention().isEmpty()) {
             json.plain(",\"mention\":").string(comment.mention());
@@ -313,6 +320,9 @@ final class Discussion {
             time(json.plain(",\"edited_at\":"), comment.editedMillis());
         }
         json.plain(",\"status\":").string(row.status().label());
+        if (comment.locked()) {
+            json.plain(",\"locked\":true");
+        }
         if (row.status() != Status.DELETED) {
             likes(json, Subject.likesOfComment(row.id()));
         }

@@ -1,32 +1,29 @@
 package dev.likewise.node.http.comments;
 
-import dev.likewise.crdt.Body;
 import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
-import dev.likewise.crdt.Ids;
+import dev.likewise.crdt.CountingRule.Change;
 import dev.likewise.crdt.RegisterKey;
+import dev.likewise.crdt.Report;
+import dev.likewise.crdt.ReportedText;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.Session;
 import dev.likewise.node.http.comments.Discussion.Row;
 import dev.likewise.node.http.likes.Answers;
-import dev.likewise.node.http.likes.Cursor;
 import dev.likewise.node.http.likes.LikeReader;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.likes.SessionToken;
 import dev.likewise.node.http.limit.RateLimits;
 import dev.likewise.node.http.server.HttpCounters.CommentEvent;
-import dev.likewise.node.http.server.JsonBytes;
 import dev.likewise.node.http.server.JsonFields;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
 import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.Response;
 import dev.likewise.replication.replica.Outcome.TapResult;
-import dev.likewise.replication.store.ShardReader.PresentMember;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -34,28 +31,81 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
-/** What changes the status of a comment, or asks for that: deletions, verdicts, reports, and the moderators' queue. */
+/** What changes the status of a comment, or asks for that: deletions, verdicts, approvals and reports. */
 final class ModerationRoutes {
     /** The scope of a moderator. */
     static final String SCOPE = "moderate";
 
-    private static final int QUEUE_PAGE = 20;
+    /** A node keeps at most this many reported versions of a comment until the next verdict. */
+    static final int REPORTED_TEXTS_MAX = 10;
 
-    /** The queue shows the different reasons among this many reports of a comment. */
-    private static final int REASONS_READ = 10;
+    /** A verdict removes up to this many copies. Each region can add its own during a network partition. */
+    private static final int REPORTED_TEXTS_REMOVED = 10 * REPORTED_TEXTS_MAX;
 
     private final Services services;
     private final LikeReader reader;
     private final RateLimits rates;
-    private final Cursor cursors;
+
+    /**
+     * The body of a request that sets a status.
+     *
+     * @param version the {@link Comment#version} that the caller has read; empty only for {@link #DELETION}
+     * @param locked whether the post's author is barred from approving; true only for {@link Status#RESTRICTED}
+     */
+    private record Verdict(Status status, Optional<String> version, boolean locked) {
+        /** What {@code DELETE} asks for, whatever the text is. */
+        private static final Verdict DELETION = new Verdict(Status.DELETED, Optional.empty(), false);
+
+        private static final String STATUS = "status";
+        private static final String VERSION = "version";
+        private static final String LOCKED = "locked";
+        private static final Pattern VERSION_FORM = Pattern.compile("[0-9a-f]{32}");
+
+        /** @throws ProblemException 400 if the body is not a verdict */
+        static Verdict in(Request request) {
+            JsonFields body = JsonFields.read(request.body());
+            body.requireOnly(Set.of(STATUS, VERSION, LOCKED));
+            body.require(STATUS);
+            String[] labels = Arrays.stream(Status.values()).map(Status::label).toArray(String[]::new);
+            Status status = Status.valueOf(body.oneOf(STATUS, "", labels).toUpperCase(Locale.ROOT));
+            String version = body.text(VERSION);
+            if (!VERSION_FORM.matcher(version).matches()) {
+                throw ProblemException.field(
+                        VERSION, "version: malformed (expected: the version of the comment as you read it)");
+            }
+            return new Verdict(status, Optional.of(version), body.flag(LOCKED, true) && status == Status.RESTRICTED);
+        }
+
+        Change change() {
+            if (version.isEmpty()) {
+                return Comment.delete();
+            }
+            return status == Status.RESTRICTED && !locked
+                    ? Comment.referToAuthor(version.get())
+                    : Comment.judge(status, version.get());
+        }
+
+        /** @throws ProblemException 409 if the comment is deleted or has another version, so that this cannot apply */
+        void requireApplicableTo(Comment comment) {
+            if (comment.status() == Status.DELETED) {
+                if (status != Status.DELETED) {
+                    throw new ProblemException(ProblemType.CONFLICT, "the comment is deleted, and that is final");
+                }
+            } else if (version.isPresent() && !version.get().equals(comment.version())) {
+                throw ProblemException.field(
+                        ProblemType.CONFLICT,
+                        VERSION,
+                        "version: the comment has a different text now; read it again before you decide");
+            }
+        }
+    }
 
     ModerationRoutes(Services services, RateLimits rates) {
         this.services = services;
         this.reader = services.reader();
         this.rates = rates;
-        this.cursors = new Cursor(services.view().cluster());
     }
 
     /** Whether a comment that gets this status from the checks goes into the queue. */
@@ -80,7 +130,7 @@ final class ModerationRoutes {
                         ProblemType.NOT_ALLOWED,
                         "only its author, the post's author or a moderator can delete a comment");
             }
-            judge(request, responder, discussion, row, Status.DELETED, result -> {
+            judge(request, responder, discussion, row, Verdict.DELETION, result -> {
                 Session session = CommentsApi.sessionAfter(discussion, new Row(row.key(), Comment.DELETED), result);
                 responder.respond(Answers.noContent().with(Answers.SESSION, SessionToken.encode(user, session)));
             });
@@ -92,74 +142,101 @@ final class ModerationRoutes {
         Discussion discussion =
                 CommentsApi.discussion(services, request, request.caller().user());
         String id = CommentsApi.id(request);
-        Status status = status(request);
+        Verdict verdict = Verdict.in(request);
         services.pool().run(responder, () -> {
-            if (request.caller().has(SCOPE) || status != Status.VISIBLE || !discussion.isViewersPost()) {
+            if (isApproval(request, discussion, id, verdict)) {
+                approve(request, responder, discussion, id, verdict);
+            } else {
                 services.credentials().requireScope(request, SCOPE);
-                setStatus(request, responder, discussion, id, status);
-                return;
+                setStatus(request, responder, discussion, id, verdict);
             }
-            Row row = discussion.require(id, discussion::seesLiving);
-            if (needsVerdict(row.status())) {
-                services.credentials().requireScope(request, SCOPE);
+        });
+    }
+
+    /**
+     * Whether the caller acts as the post's author rather than as a moderator. Without tokens every caller has every
+     * scope, but the author's request to publish a restricted comment is still only an approval.
+     */
+    private static boolean isApproval(Request request, Discussion discussion, String id, Verdict verdict) {
+        if (verdict.status() != Status.VISIBLE
+                || !discussion.isViewersPost()
+                || request.caller().scopes().contains(SCOPE)) {
+            return false;
+        }
+        return !request.caller().has(SCOPE)
+                || discussion.require(id, any -> true).status() == Status.RESTRICTED;
+    }
+
+    private void approve(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
+        Row before = discussion.require(id, discussion::seesLiving);
+        Write approval =
+                Write.change(before.key(), Comment.approve(verdict.version().orElseThrow()));
+        services.writer().write(request, responder, List.of(approval), result -> {
+            Row row = after(before, result);
+            verdict.requireApplicableTo(row.comment());
+            if (row.comment().locked() || needsVerdict(row.status())) {
+                throw new ProblemException(
+                        ProblemType.NOT_ALLOWED,
+                        "the comment is hidden by moderation; only a moderator can publish it");
             }
-            services.writer()
-                    .write(
-                            request,
-                            responder,
-                            List.of(Write.change(row.key(), Comment.approve())),
-                            result -> respond(responder, discussion, row, result));
+            if (row.status() != Status.VISIBLE) {
+                CommentsApi.changed(before, result);
+            }
+            respond(responder, discussion, row);
         });
     }
 
     /** {@code PUT /v1/admin/comments/{id}/status}. */
     void setStatusAsAdmin(Request request, Responder responder) {
         String id = CommentsApi.id(request);
-        Status status = status(request);
+        Verdict verdict = Verdict.in(request);
         services.pool().run(responder, () -> {
-            Discussion discussion =
-                    discussionOf(id).orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "no such comment"));
-            setStatus(request, responder, discussion, id, status);
+            Discussion discussion = Discussion.containing(reader, id).orElseThrow(ModerationRoutes::noSuchComment);
+            setStatus(request, responder, discussion, id, verdict);
         });
     }
 
-    private Optional<Discussion> discussionOf(String id) {
-        return Discussion.postOf(reader, id).map(post -> new Discussion(reader, post, null, Session.EMPTY));
+    static ProblemException noSuchComment() {
+        return new ProblemException(ProblemType.NOT_FOUND, "no such comment");
     }
 
-    private static Status status(Request request) {
-        JsonFields body = JsonFields.read(request.body());
-        body.requireOnly(Set.of("status"));
-        body.require("status");
-        String[] labels = Arrays.stream(Status.values()).map(Status::label).toArray(String[]::new);
-        return Status.valueOf(body.oneOf("status", "", labels).toUpperCase(Locale.ROOT));
-    }
-
-    private void setStatus(Request request, Responder responder, Discussion discussion, String id, Status status) {
+    private void setStatus(Request request, Responder responder, Discussion discussion, String id, Verdict verdict) {
         Row row = discussion.require(id, any -> true);
-        judge(request, responder, discussion, row, status, result -> respond(responder, discussion, row, result));
+        judge(
+                request,
+                responder,
+                discussion,
+                row,
+                verdict,
+                result -> respond(responder, discussion, after(row, result)));
     }
 
-    private void respond(Responder responder, Discussion discussion, Row before, TapResult result) {
-        Row row = Row.of(before.key(), result.register()).orElseThrow(Discussion::notFound);
+    private static Row after(Row before, TapResult result) {
+        return Row.of(before.key(), result.register()).orElseThrow(Discussion::notFound);
+    }
+
+    private void respond(Responder responder, Discussion discussion, Row row) {
         services.respondFromDisk(
                 responder, () -> CommentsApi.answer(HttpResponseStatus.OK, discussion, row, discussion.session()));
     }
 
-    /** Writes a status, and then the rows that point to the comment. Blocks for the disk. */
+    /**
+     * Writes a verdict, and then the rows that point to the comment. The shard's writer compares the version, so no
+     * edit can come between the comparison and the write. Blocks for the disk.
+     */
     private void judge(
             Request request,
             Responder responder,
             Discussion discussion,
             Row row,
-            Status status,
+            Verdict verdict,
             Consumer<TapResult> then) {
+        Status status = verdict.status();
         List<Write> cleaning = pointers(discussion, row, status);
-        services.writer().write(request, responder, List.of(Write.change(row.key(), Comment.judge(status))), result -> {
-            if (status != Status.DELETED && result.register().kind() == Status.DELETED.kind()) {
-                throw new ProblemException(ProblemType.CONFLICT, "the comment is deleted, and that is final");
-            }
-            if (result.register().kind() != status.kind()) {
+        services.writer().write(request, responder, List.of(Write.change(row.key(), verdict.change())), result -> {
+            Comment held = after(row, result).comment();
+            verdict.requireApplicableTo(held);
+            if (held.status() != status || held.locked() != verdict.locked()) {
                 CommentsApi.changed(row, result);
             }
             if (result.kind() != TapResult.Kind.SUPERSEDED) {
@@ -176,15 +253,22 @@ final class ModerationRoutes {
     }
 
     /**
-     * The changes of the rows that point to a comment. Only a pending comment is in the queue after a verdict, and only
-     * a visible one stays pinned.
+     * The changes of the rows that point to a comment. After a verdict, only a pending comment stays in the queue and
+     * keeps its reported texts, and only a visible one stays pinned.
      */
     private List<Write> pointers(Discussion discussion, Row row, Status status) {
-        Write queued = Write.set(RegisterKey.queued(row.id()), status == Status.PENDING);
-        Write unpinned = Write.set(RegisterKey.pin(discussion.post(), row.id()), false);
-        return (status == Status.VISIBLE ? Stream.of(queued) : Stream.of(queued, unpinned))
-                .filter(write -> reader.register(write.key()).present() != write.present())
-                .toList();
+        List<Write> writes = new ArrayList<>();
+        writes.add(Write.set(RegisterKey.queued(row.id()), status == Status.PENDING));
+        if (status != Status.VISIBLE) {
+            writes.add(Write.set(RegisterKey.pin(discussion.post(), row.id()), false));
+        }
+        writes.removeIf(write -> reader.register(write.key()).present() == write.present());
+        if (status != Status.PENDING) {
+            Subject copies = Subject.reportedTexts(row.id());
+            reader.members(copies, "", REPORTED_TEXTS_REMOVED)
+                    .forEach(copy -> writes.add(Write.set(new RegisterKey(copies, copy.member()), false)));
+        }
+        return writes;
     }
 
     /** {@code POST /v1/posts/{post}/comments/{id}/reports}. */
@@ -192,16 +276,17 @@ final class ModerationRoutes {
         String user = services.credentials().requireAccount(request);
         Discussion discussion = CommentsApi.discussion(services, request, user);
         String id = CommentsApi.id(request);
-        Body reason = Body.of(Body.UNRANKED, Ids.utf8(reason(request)));
+        String reason = reason(request);
         rates.countComment(request, user);
         services.pool().run(responder, () -> {
-            discussion.require(id, discussion::seesLiving);
+            Comment comment = discussion.require(id, discussion::seesLiving).comment();
             RegisterKey key = new RegisterKey(Subject.reports(id), user);
-            // A second report of the same user must not bring a judged comment back into the queue.
-            boolean first = !reader.register(key).present();
-            List<Write> writes = first
-                    ? List.of(Write.set(RegisterKey.queued(id), true), Write.put(key, reason))
-                    : List.of(Write.put(key, reason));
+            // Repeating a report must not bring a judged comment back into the queue, unless it was edited since.
+            boolean first = Report.in(reader.register(key).body())
+                    .filter(earlier -> earlier.editedMillis() == comment.editedMillis())
+                    .isEmpty();
+            List<Write> writes = first ? queueWithCopy(id, comment) : new ArrayList<>();
+            writes.add(Write.put(key, new Report(reason, comment.editedMillis()).body()));
             services.writer().write(request, responder, writes, result -> {
                 if (first) {
                     services.counters().comments().count(CommentEvent.REPORTED);
@@ -209,6 +294,16 @@ final class ModerationRoutes {
                 responder.respond(Answers.noContent());
             });
         });
+    }
+
+    private List<Write> queueWithCopy(String id, Comment comment) {
+        List<Write> writes = new ArrayList<>(List.of(Write.set(RegisterKey.queued(id), true)));
+        ReportedText copy = new ReportedText(comment.author(), comment.text());
+        RegisterKey key = copy.key(id);
+        if (!reader.register(key).present() && reader.columns(key.subject()).count() < REPORTED_TEXTS_MAX) {
+            writes.add(Write.put(key, copy.body()));
+        }
+        return writes;
     }
 
     private static String reason(Request request) {
@@ -220,57 +315,5 @@ final class ModerationRoutes {
         return body.has("reason")
                 ? CommentsApi.plainText("reason", body.text("reason"), CommentsApi.REASON_BYTES_MAX)
                 : "";
-    }
-
-    /** {@code GET /v1/moderation/queue}. */
-    void queue(Request request, Responder responder) {
-        services.credentials().requireScope(request, SCOPE);
-        queueAsAdmin(request, responder);
-    }
-
-    /** {@code GET /v1/admin/comments/queue}. It skips the rows whose comment is deleted, or has not arrived. */
-    void queueAsAdmin(Request request, Responder responder) {
-        int limit = Cursor.limit(request, QUEUE_PAGE, PageRoutes.LIMIT_MAX);
-        String after = cursors.of(request, "queue", Cursor::id).orElse("");
-        services.respondFromDisk(responder, () -> {
-            List<PresentMember> queued = reader.members(Subject.QUEUE, after, Discussion.ROWS_A_PAGE_MAX + 1);
-            JsonBytes json = new JsonBytes(1_024).plain("{\"comments\":[");
-            int looked = 0;
-            for (int shown = 0;
-                    shown < limit && looked < Math.min(queued.size(), Discussion.ROWS_A_PAGE_MAX);
-                    looked++) {
-                shown += writeQueued(json, shown == 0, queued.get(looked).member()) ? 1 : 0;
-            }
-            Optional<byte[]> next = looked < queued.size()
-                    ? Optional.of(Ids.utf8(queued.get(looked - 1).member()))
-                    : Optional.empty();
-            return Response.of(
-                    HttpResponseStatus.OK,
-                    Answers.PRIVATE,
-                    cursors.next(json.raw(']'), "queue", next).raw('}'));
-        });
-    }
-
-    private boolean writeQueued(JsonBytes json, boolean first, String id) {
-        Optional<Discussion> discussion = discussionOf(id);
-        Optional<Row> row =
-                discussion.flatMap(found -> found.find(id)).filter(found -> found.status() != Status.DELETED);
-        Subject reports = Subject.reports(id);
-        long count = reader.columns(reports).count();
-        if (row.isEmpty() || (count == 0 && !needsVerdict(row.get().status()))) {
-            return false;
-        }
-        List<String> reasons = reader.members(reports, "", REASONS_READ).stream()
-                .map(report -> new String(report.register().body().bytes(), StandardCharsets.UTF_8))
-                .filter(reason -> !reason.isBlank())
-                .distinct()
-                .toList();
-        discussion
-                .get()
-                .members(json.plain(first ? "{" : ",{"), row.get())
-                .plain(",\"reports\":")
-                .number(count);
-        Answers.strings(json.plain(",\"reasons\":"), reasons).raw('}');
-        return true;
     }
 }

@@ -110,11 +110,7 @@ final class WriteRoutes {
 
     /** @throws ProblemException 400 if the text is blank, too long, or no plain text */
     private static String text(JsonFields body) {
-        String text = CommentsApi.plainText(TEXT, body.text(TEXT), Comment.TEXT_BYTES_MAX);
-        if (text.isBlank()) {
-            throw ProblemException.field(TEXT, "text: empty (expected: at least one character that is no space)");
-        }
-        return text;
+        return CommentsApi.commentText(TEXT, body.text(TEXT));
     }
 
     /** The application knows the followers. Its token says so, or its own request does. */
@@ -267,7 +263,7 @@ final class WriteRoutes {
             throw new ProblemException(ProblemType.NOT_ALLOWED, "only its author can edit a comment");
         }
         if (row.status() != Status.VISIBLE) {
-            // Otherwise the text could change after a moderator has read it, and before the approval.
+            // Otherwise an author could invalidate every verdict by editing while the comment is under review.
             throw new ProblemException(
                     ProblemType.NOT_ALLOWED, "only a visible comment can be edited; delete it and write a new one");
         }

@@ -44,7 +44,7 @@ async function read() {
     // A page may be empty although the queue goes on.
     do {
       const page = await node.get(`/v1/admin/comments/queue?limit=${PAGE}${cursor ? "&cursor=" + id(cursor) : ""}`);
-      fresh = page.comments.filter((comment) => ![...list.children].some((item) => item.dataset.id === comment.id)).map(itemOf);
+      fresh = page.comments.filter((comment) => ![...list.children].some((item) => item.dataset.id === comment.id)).map((comment) => itemOf(comment));
       cursor = page.next_cursor;
     } while (cursor && fresh.length === 0);
     list.append(...fresh);
@@ -63,9 +63,9 @@ async function read() {
   if (list.children.length === 0) timer = setTimeout(read, EMPTY_LOOK_MS);
 }
 
-function itemOf(comment) {
+function itemOf(comment, warning = "") {
   const item = h("li", { "data-id": comment.id });
-  const note = h("p", { className: "bad", role: "alert" });
+  const note = h("p", { className: "bad", role: "alert", text: warning });
   // The second half of a double click would hit the next comment, which has moved up.
   const button = (name, action, className = "") => h("button", { type: "button", className, text: name, onclick: ({ detail }) => detail > 1 || action() });
   let busy = false;
@@ -73,13 +73,23 @@ function itemOf(comment) {
     if (busy) return;
     busy = true;
     try {
-      await node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status });
+      await node.put(`/v1/admin/comments/${id(comment.id)}/status`, { status, version: comment.version });
       done(item, `${DONE[status]}: the comment of ${comment.author}.`);
     } catch (problem) {
-      if (problem.status === 404) done(item, `The comment of ${comment.author} was deleted meanwhile.`);
+      if (problem.status === 404) deleted();
+      else if (problem.status === 409) await refresh().catch((failure) => text(note, "Not saved: " + failure.message));
       else text(note, "Not saved: " + problem.message);
     }
     busy = false;
+  };
+  const deleted = () => done(item, `The comment of ${comment.author} was deleted meanwhile.`);
+  // The focus goes to the new text and not to a button, so that a repeated key press cannot approve it unread.
+  const refresh = async () => {
+    const current = await node.get(`/v1/admin/comments/${id(comment.id)}`);
+    if (current.status === "deleted") return deleted();
+    const fresh = itemOf(current, "Not saved: the comment was edited. Read the new text, and decide again.");
+    item.replaceWith(fresh);
+    fresh.firstChild.focus();
   };
   // A deletion is for ever, so it takes two presses. The focus goes to the harmless button.
   const ask = (asking) => {
@@ -96,7 +106,8 @@ function itemOf(comment) {
     comment.reports ? h("span", { className: "badge bad", text: plural(comment.reports, "report") }) : null,
   ];
   const reasons = comment.reasons?.length ? h("ul", { ariaLabel: "Reasons of the reports" }, ...comment.reasons.map((reason) => h("li", { dir: "auto", text: reason }))) : null;
-  const card = h("section", { tabIndex: -1, ariaLabel: "Comment of " + comment.author }, h("div", { className: "row" }, about, ...badges), h("blockquote", { dir: "auto", text: comment.text }), reasons, choices, question, note);
+  const earlier = comment.reported_texts.flatMap((words) => [h("p", { className: "muted", text: "Text when it was reported:" }), h("blockquote", { dir: "auto", text: words })]);
+  const card = h("section", { tabIndex: -1, ariaLabel: "Comment of " + comment.author }, h("div", { className: "row" }, about, ...badges), h("blockquote", { dir: "auto", text: comment.text }), ...earlier, reasons, choices, question, note);
   item.append(card);
   return item;
 }

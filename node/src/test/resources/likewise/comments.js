@@ -47,6 +47,28 @@ export const tests = {
     ok(Math.abs(parseInt(id.replace('-', '').slice(0, 12), 16) - NODES_TIME) < 5_000, `the time of ${id}`);
   },
 
+  async 'an approval names the version on screen, and a refused one shows the current comment'() {
+    const waiting = commentOf('c1', 'harmless', { author: 'u2', status: 'restricted', version: 'v1' });
+    const isSettings = ({ path }) => path === '/v1/posts/p1/settings';
+    const before = (net) => net.rules.push((request) => (isSettings(request) ? answer(200, { author: 'u1' }) : undefined));
+    const { net, node, clock, element, one, texts } = await listing({ comments: [waiting], before, ready: 'approve' });
+    const refuse = async (status, details, current) => {
+      node.first = ({ method, path }) => {
+        if (method === 'PUT') return answer(status, { status, ...details });
+        return path.endsWith('/c1') ? answer(200, { ...waiting, ...current }) : undefined;
+      };
+      one('approve').click();
+      await clock.advance(1_000);
+    };
+
+    await refuse(409, { field: 'version' }, { text: 'edited', version: 'v2' });
+    equal(texts(), ['edited']);
+    equal(element.shadowRoot.querySelector('article [part=note]').textContent, 'This comment was edited. Please read it again.');
+    await refuse(403, { detail: 'locked' }, { text: 'edited', version: 'v2', locked: true });
+    equal([one('approve'), one('status').textContent], [null, 'Hidden by a moderator.']);
+    equal(net.requests.filter(({ method }) => method === 'PUT').map(({ body }) => JSON.parse(body).version), ['v1', 'v2']);
+  },
+
   async 'a draft without an answer stays, and is one comment even if its text changes'() {
     const { net, node, comments, one, texts, send } = await listing();
     node.isCutAfterWriting = true;

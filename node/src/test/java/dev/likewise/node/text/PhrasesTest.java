@@ -2,6 +2,7 @@ package dev.likewise.node.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.likewise.testkit.Slow;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -237,6 +238,7 @@ class PhrasesTest {
     }
 
     /** Measures CPU time, so that a busy machine does not fail the test. The first search loads ICU's data. */
+    @Slow
     @ParameterizedTest(name = "text {index}")
     @MethodSource("hostileTexts")
     void theLongestListAndAHostileTextCostLittleCpu(String text) {

@@ -45,6 +45,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <icu4j.version>79.1</icu4j.version>
     <jedis.version>6.2.0</jedis.version>
     <jackson.version>2.23.0</jackson.version>
     <jctools.version>4.0.6</jctools.version>
@@ -206,6 +207,11 @@
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>${icu4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

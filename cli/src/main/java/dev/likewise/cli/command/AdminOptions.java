@@ -4,6 +4,8 @@ import dev.likewise.cli.client.AdminClient;
 import dev.likewise.cli.client.CellNodes;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.shell.Failure;
+import dev.likewise.node.http.auth.AdminTokens;
+import dev.likewise.node.http.auth.KeyFileException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,13 +75,21 @@ public final class AdminOptions {
     private AdminClient client(URI url, boolean assumed) {
         ClientCommand command = ClientCommand.of(mixee);
         Optional<String> token = tokenFile != null
-                ? Optional.of(TokenOption.read("--admin-token-file", tokenFile))
-                : command.variable(TOKEN_VARIABLE).map(file -> TokenOption.read(TOKEN_VARIABLE, Path.of(file.trim())));
+                ? Optional.of(readToken("--admin-token-file", tokenFile))
+                : command.variable(TOKEN_VARIABLE).map(file -> readToken(TOKEN_VARIABLE, Path.of(file.trim())));
         Who who = new Who(Optional.empty(), token, Optional.empty());
         AdminClient node =
                 new AdminClient(url, assumed, who, command.trust(), command.callTimeout(), command.output()::detail);
         command.closeAtEnd(node::close);
         return node;
+    }
+
+    private static String readToken(String option, Path file) {
+        try {
+            return AdminTokens.read(option, file).first();
+        } catch (KeyFileException e) {
+            throw Failure.usage(e.getMessage(), e);
+        }
     }
 
     private boolean isChosen() {

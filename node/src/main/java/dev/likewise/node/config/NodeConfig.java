@@ -3,6 +3,7 @@ package dev.likewise.node.config;
 import com.google.re2j.PatternSyntaxException;
 import dev.likewise.crdt.ShardPlacement;
 import dev.likewise.node.config.Settings.ReplicationSettings;
+import dev.likewise.node.text.UnicodeText;
 import dev.likewise.replication.link.GossipSettings;
 import dev.likewise.replication.region.Durability;
 import dev.likewise.replication.region.Region;
@@ -209,7 +210,14 @@ public final class NodeConfig {
         checkVisitors();
         checkNewPostPattern();
         List<String> reactions = settings.comments().reactionNames();
-        require(reactions.stream().distinct().count() == reactions.size(), "reactions", "each name once");
+        require(
+                reactions.stream().map(UnicodeText::canonical).distinct().count() == reactions.size(),
+                "reactions",
+                "each name once");
+        require(
+                reactions.stream().allMatch(name -> UnicodeText.isPlain(name) && !UnicodeText.isBlank(name)),
+                "reactions",
+                "names of visible characters");
         require(has("filter-url") || !has("filter-token-file"), "filter-token-file", "with filter-url");
         require(has("filter-url") || settings.comments().filterTaps().equals("off"), "filter-taps", "with filter-url");
         require(

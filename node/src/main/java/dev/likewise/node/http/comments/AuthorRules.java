@@ -9,17 +9,18 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.http.likes.LikeReader;
+import dev.likewise.node.text.Phrases;
 import java.util.Optional;
 
 /** Finds the status that the post's author gives a text, through hidden words and restrictions. Safe for all threads. */
 final class AuthorRules {
-    /** The prepared lists of hidden words come from this many bytes of words at most. */
-    private static final int WORDS_BYTES_MAX = 1 << 20;
+    /** The heap for prepared lists of hidden words, in bytes. */
+    private static final int WORDS_BYTES_MAX = 8 << 20;
 
     private final LikeReader reader;
-    private final Cache<Body, HiddenWords> words = Caffeine.newBuilder()
+    private final Cache<Body, Phrases> words = Caffeine.newBuilder()
             .maximumWeight(WORDS_BYTES_MAX)
-            .<Body, HiddenWords>weigher((body, prepared) -> body.size())
+            .<Body, Phrases>weigher((body, prepared) -> body.size() + prepared.heapBytes())
             .executor(Runnable::run)
             .build();
 
@@ -37,17 +38,16 @@ final class AuthorRules {
         if (discussion.isViewersPost()) {
             return Status.VISIBLE;
         }
-        if (hiddenWords(discussion.author()).areIn(text)) {
+        if (hiddenWords(discussion.author()).filter(hidden -> hidden.areIn(text)).isPresent()) {
             return Status.FILTERED;
         }
         return discussion.policy().approveFirst() || isRestricted(discussion) ? Status.RESTRICTED : Status.VISIBLE;
     }
 
-    private HiddenWords hiddenWords(Optional<String> author) {
+    private Optional<Phrases> hiddenWords(Optional<String> author) {
         return author.map(user -> reader.register(wordsKey(user)))
                 .filter(Register::present)
-                .map(register -> words.get(register.body(), body -> new HiddenWords(HiddenWords.in(body))))
-                .orElse(HiddenWords.NONE);
+                .map(register -> words.get(register.body(), body -> new Phrases(HiddenWords.in(body))));
     }
 
     private boolean isRestricted(Discussion discussion) {

@@ -1,5 +1,6 @@
 package dev.likewise.node.http.likes;
 
+import dev.likewise.crdt.Comment;
 import dev.likewise.crdt.Comment.Status;
 import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
@@ -148,7 +149,7 @@ public final class Admission {
                 admitted.run();
             }
             // These belong to a comment, and admitText has checked each text.
-            case Relation.REPLY, Relation.WROTE, Relation.QUEUE -> admitted.run();
+            case Relation.REPLY, Relation.WROTE, Relation.REPORTED_TEXT, Relation.QUEUE -> admitted.run();
             // Only the application and the author whom it has named can write these.
             case Relation.AUTHOR, Relation.HIDES_COUNT, Relation.COMMENT_SETTINGS, Relation.PINNED -> admitted.run();
             // A user's own settings name no post and add nothing to a count.
@@ -258,6 +259,7 @@ public final class Admission {
             }
             json.writeStringField("user", user);
             json.writeStringField("text", draft.text());
+            json.writeStringField("version", Comment.versionOf(draft.text()));
             json.writeStringField("status", status.label());
         };
         filter.judgeComment(

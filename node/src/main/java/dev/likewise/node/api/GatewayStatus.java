@@ -8,6 +8,7 @@ import java.util.List;
  * @param gateway its name. A node's answer has no such member
  * @param reasons why the gateway is not ready
  * @param workerFailures the name and the cause of each worker that is failing or has stopped
+ * @param budgetWarnings one for each budget that has rejected a client within the last minute
  * @param mapVersion 0 without a map
  * @param cells those of the map in the order of their users, then those that only the settings name
  */
@@ -17,6 +18,7 @@ public record GatewayStatus(
         boolean ready,
         List<String> reasons,
         List<String> workerFailures,
+        List<String> budgetWarnings,
         long mapVersion,
         List<Cell> cells) {
 

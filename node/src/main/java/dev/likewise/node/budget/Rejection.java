@@ -17,6 +17,13 @@ public record Rejection(Resource resource, Cause cause) {
         }
     }
 
+    /** A warning for the operator. */
+    public String warning() {
+        return cause == Cause.SHARE
+                ? "an address exceeds its share of " + resource.description() + "; the log names it"
+                : "the budget for " + resource.description() + " is exhausted (" + resource.setting() + ")";
+    }
+
     /** An explanation for the client, with the remedy, in printable ASCII. */
     public String message() {
         return cause == Cause.SHARE

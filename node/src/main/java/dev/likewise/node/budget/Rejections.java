@@ -10,12 +10,17 @@ import org.slf4j.LoggerFactory;
 /** Counts the rejections of one resource, and logs an offending address at most once a minute. Thread-safe. */
 final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Resource resource;
     private final LongAdder byLimit = new LongAdder();
     private final LongAdder byShare = new LongAdder();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+    /** The latest rejection and its {@link System#nanoTime}. */
+    private record Latest(Rejection rejection, long nanos) {}
+
+    private volatile Latest latest;
 
     Rejections(Resource resource) {
         this.resource = resource;
@@ -28,13 +33,15 @@ final class Rejections {
             byShare.increment();
             log(client);
         }
-        return Optional.of(new Rejection(resource, cause));
+        Rejection rejection = new Rejection(resource, cause);
+        latest = new Latest(rejection, System.nanoTime());
+        return Optional.of(rejection);
     }
 
     private void log(Client client) {
         long now = System.nanoTime();
         long next = nextLogNanos.get();
-        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + MINUTE_NANOS)) {
             LOG.warn(
                     "{} exceeds its share of {}; if it is your proxy, add it to trusted-proxies",
                     client,
@@ -43,6 +50,9 @@ final class Rejections {
     }
 
     Usage usage(long used, long limit) {
-        return new Usage(resource, used, limit, byLimit.sum(), byShare.sum());
+        Optional<Rejection> recent = Optional.ofNullable(latest)
+                .filter(last -> System.nanoTime() - last.nanos() < MINUTE_NANOS)
+                .map(Latest::rejection);
+        return new Usage(resource, used, limit, byLimit.sum(), byShare.sum(), recent);
     }
 }

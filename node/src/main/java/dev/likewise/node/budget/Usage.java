@@ -1,5 +1,7 @@
 package dev.likewise.node.budget;
 
+import java.util.Optional;
+
 /**
  * The state of one budget, for metrics and health checks.
  *
@@ -7,5 +9,6 @@ package dev.likewise.node.budget;
  * @param limit in the same unit; 0 for a resource that is limited by rate
  * @param rejectedByLimit rejections since the start because the budget was exhausted
  * @param rejectedByShare rejections since the start because an address held its share
+ * @param recent the latest rejection, if it was within the last minute
  */
-public record Usage(Resource resource, long used, long limit, long rejectedByLimit, long rejectedByShare) {}
+public record Usage(Resource resource, long used, long limit, long rejectedByLimit, long rejectedByShare, Optional<Rejection> recent) {}

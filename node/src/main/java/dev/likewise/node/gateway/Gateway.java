@@ -5,6 +5,7 @@ import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.HotPosts;
 import dev.likewise.node.api.NodeView;
 import dev.likewise.node.api.PauseWatch;
+import dev.likewise.node.budget.Usage;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.http.HttpBackend;
 import dev.likewise.node.http.HttpSettings;
@@ -71,7 +72,7 @@ public final class Gateway implements AutoCloseable {
         RemoteReads reads = new RemoteReads(cells, parts, following, cacheMillis);
         RemoteTaps taps = new RemoteTaps(cells, parts, reads, view, pauses);
         HttpCounters counters = new HttpCounters();
-        metrics = new GatewayMetrics(counters, () -> http == null ? List.of() : http.budgets().usage(), Clock.systemUTC(), supervisor, this::figures);
+        metrics = new GatewayMetrics(counters, this::budgetUsage, Clock.systemUTC(), supervisor, this::figures);
         Observed observed = new Observed(counters, metrics.requests(), metrics, HotPosts.NONE, supervisor);
         backend = new HttpBackend.Core(taps, reads, reads, taps, view, Optional.empty(), observed, Clock.systemUTC());
     }
@@ -141,7 +142,7 @@ public final class Gateway implements AutoCloseable {
         // The admin port answers a moment before this field is set.
         Optional<NodeHttp> servers = Optional.ofNullable(http);
         return new GatewayMetrics.Figures(
-                view.status(),
+                status(),
                 cells.calls.sum(),
                 cells.repeats.sum(),
                 parts.hits.sum(),
@@ -156,6 +157,10 @@ public final class Gateway implements AutoCloseable {
         following.keep();
         view.keep();
         role.keep();
+    }
+
+    private List<Usage> budgetUsage() {
+        return http == null ? List.of() : http.budgets().usage();
     }
 
     /** The public port. */
@@ -199,7 +204,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public GatewayStatus status() {
-        return view.status();
+        return view.status(budgetUsage());
     }
 
     /** The newest map that this gateway has heard of. */

@@ -67,7 +67,7 @@ final class GatewayRole implements Role {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return AdminApi.ofGateway(backend, config, services.pool(), view::status);
+        return AdminApi.ofGateway(backend, config, services.pool(), () -> view.status(services.budgets().usage()));
     }
 
     @Override

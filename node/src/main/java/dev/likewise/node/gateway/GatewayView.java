@@ -11,6 +11,8 @@ import dev.likewise.crdt.UserRange;
 import dev.likewise.node.api.GatewayStatus;
 import dev.likewise.node.api.Health;
 import dev.likewise.node.api.NodeView;
+import dev.likewise.node.budget.Rejection;
+import dev.likewise.node.budget.Usage;
 import dev.likewise.node.config.GatewayConfig;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.Call;
@@ -113,7 +115,7 @@ final class GatewayView implements NodeView {
     }
 
     /** The gateway on one screen. */
-    GatewayStatus status() {
+    GatewayStatus status(List<Usage> budgets) {
         CellMap map = cells.map();
         Map<String, Set<String>> urls = new LinkedHashMap<>();
         map.cells().forEach(cell -> urls.put(cell.name(), new TreeSet<>(cell.urls())));
@@ -136,7 +138,11 @@ final class GatewayView implements NodeView {
                 .filter(worker -> worker.state() != Supervisor.State.HEALTHY)
                 .map(Supervisor.Status::describe)
                 .toList();
-        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, failures, map.version(), all);
+        List<String> warnings = budgets.stream()
+                .flatMap(usage -> usage.recent().stream())
+                .map(Rejection::warning)
+                .toList();
+        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, failures, warnings, map.version(), all);
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {

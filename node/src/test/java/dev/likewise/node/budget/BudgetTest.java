@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.node.budget.Budget.Lease;
 import dev.likewise.node.budget.Rejection.Cause;
 import dev.likewise.node.config.AddressBlock;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -35,7 +36,7 @@ class BudgetTest {
         assertThat(budget.used()).isEqualTo(2_000);
         assertThat(budget.lease(ANN).grow(1)).contains(new Rejection(Resource.BODY_BYTES, Cause.SHARE));
         assertThat(budget.lease(BOB).grow(1_000)).isEmpty();
-        assertThat(budget.usage()).isEqualTo(new Usage(Resource.BODY_BYTES, 3_000, 10_000, 0, 2));
+        assertThat(budget.usage()).isEqualTo(new Usage(Resource.BODY_BYTES, 3_000, 10_000, 0, 2, Optional.of(new Rejection(Resource.BODY_BYTES, Cause.SHARE))));
     }
 
     @Test

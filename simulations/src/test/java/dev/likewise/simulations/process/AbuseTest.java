@@ -106,6 +106,7 @@ class AbuseTest {
                 node.requireAlive();
             });
 
+            assertThat(send("GET", "http://" + admin + "/v1/admin/status", "", "").body()).contains("exceeds its share");
             assertThat(gateway.printed() + node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
         }
     }

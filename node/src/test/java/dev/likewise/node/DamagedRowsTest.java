@@ -1,7 +1,5 @@
 package dev.likewise.node;
 
-import dev.likewise.node.store.RocksNodeStore;
-
 import static dev.likewise.node.TestCluster.likes;
 import static dev.likewise.node.TestCluster.tap;
 import static dev.likewise.node.TestCluster.total;
@@ -25,6 +23,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.disk.DataFiles;
 import dev.likewise.node.disk.SetAside;
 import dev.likewise.node.http.comments.CommentIds;
+import dev.likewise.node.store.RocksNodeStore;
 import dev.likewise.node.store.Tampering;
 import dev.likewise.replication.replica.Input.Dated;
 import dev.likewise.replication.store.UnreadableRowException;
@@ -229,19 +228,22 @@ class DamagedRowsTest {
     @Test
     void tableFilesThatAreDeletedUnderARunningNodeAreReported() throws Exception {
         likes(cluster.found("us"), 0, 20);
-cluster.stop("us");
-// A compaction would replace a deleted file from its open descriptor, which repairs the damage.
-try (RocksNodeStore store = RocksNodeStore.open(dir.resolve("us"), cluster.config("us").settings().store())) {
-store.rewriteFiles();
-}
-Node us = cluster.start(cluster.config("us"));
-try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
-for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
-Files.deleteIfExists(table);
-}
-}
+        cluster.stop("us");
+        // A compaction would replace a deleted file from its open descriptor, which repairs the damage.
+        try (RocksNodeStore store = RocksNodeStore.open(
+                dir.resolve("us"), cluster.config("us").settings().store())) {
+            store.rewriteFiles();
+        }
+        Node us = cluster.start(cluster.config("us"));
+        try (Stream<Path> files = Files.list(dir.resolve("us/db"))) {
+            for (Path table :
+                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+                Files.deleteIfExists(table);
+            }
+        }
 
-assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).contains(".sst is missing");
-assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files")).isPositive();
+        assertThat(awaitAlert(us, "LikewiseStoreFilesDamaged").detail()).contains(".sst is missing");
+        assertThat(MeasuredCluster.scrape(us).sum("likewise_damaged_store_files"))
+                .isPositive();
     }
 }

@@ -11,4 +11,10 @@ import java.util.Optional;
  * @param rejectedByShare rejections since the start because an address held its share
  * @param recent the latest rejection, if it was within the last minute
  */
-public record Usage(Resource resource, long used, long limit, long rejectedByLimit, long rejectedByShare, Optional<Rejection> recent) {}
+public record Usage(
+        Resource resource,
+        long used,
+        long limit,
+        long rejectedByLimit,
+        long rejectedByShare,
+        Optional<Rejection> recent) {}

@@ -75,7 +75,7 @@ public final class TapRecovery implements AutoCloseable {
     /** @param handsOver whether a register of another cell can still reach that cell from here */
     public TapRecovery(DataHome home, Engine engine, Predicate<RegisterKey> handsOver, Supervisor supervisor) {
         this.worker = supervisor.worker("recovery");
-this.handsOver = handsOver;
+        this.handsOver = handsOver;
         this.home = home;
         this.engine = engine;
     }

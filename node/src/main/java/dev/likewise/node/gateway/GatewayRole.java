@@ -67,7 +67,11 @@ final class GatewayRole implements Role {
 
     @Override
     public List<RouteSpec> adminRoutes() {
-        return AdminApi.ofGateway(backend, config, services.pool(), () -> view.status(services.budgets().usage()));
+        return AdminApi.ofGateway(
+                backend,
+                config,
+                services.pool(),
+                () -> view.status(services.budgets().usage()));
     }
 
     @Override

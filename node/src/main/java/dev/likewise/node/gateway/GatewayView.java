@@ -142,7 +142,8 @@ final class GatewayView implements NodeView {
                 .flatMap(usage -> usage.recent().stream())
                 .map(Rejection::warning)
                 .toList();
-        return new GatewayStatus(self.node(), self.region(), reasons.isEmpty(), reasons, failures, warnings, map.version(), all);
+        return new GatewayStatus(
+                self.node(), self.region(), reasons.isEmpty(), reasons, failures, warnings, map.version(), all);
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {

@@ -108,7 +108,12 @@ public final class NodeHttp implements AutoCloseable {
         Filter.requireToken(settings.comments());
         budgets = settings.publicBudgets();
         Supervisor supervisor = backend.observed().supervisor();
-        auth = Auth.start(settings.auth(), backend.clock(), backend.observed().counters(), budgets.of(Resource.QUEUED_TOKEN_CHECKS), supervisor);
+        auth = Auth.start(
+                settings.auth(),
+                backend.clock(),
+                backend.observed().counters(),
+                budgets.of(Resource.QUEUED_TOKEN_CHECKS),
+                supervisor);
         loops = new EventLoops(settings.eventLoops(), supervisor);
         pool = new ReadPool(settings.readThreads(), budgets.of(Resource.QUEUED_READS), supervisor);
         rates = new RateLimits(settings.rates(), settings.comments(), nanos);

@@ -33,7 +33,12 @@ public final class GatewayMetrics extends ProcessMetrics {
             int unusableFiles) {}
 
     /** Registers all metrics. Their values are read at each scrape. */
-    public GatewayMetrics(HttpCounters counters, Supplier<List<Usage>> budgets, Clock clock, Supervisor supervisor, Supplier<Figures> figures) {
+    public GatewayMetrics(
+            HttpCounters counters,
+            Supplier<List<Usage>> budgets,
+            Clock clock,
+            Supervisor supervisor,
+            Supplier<Figures> figures) {
         super(counters);
         TrafficMetrics traffic = new TrafficMetrics(counters, budgets);
         MultiCollector collector = () -> {

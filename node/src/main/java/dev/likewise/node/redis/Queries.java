@@ -155,7 +155,7 @@ final class Queries {
             if (page.size() < LIKERS_MAX) {
                 return all;
             }
-            after = Command.id("user", page.get(page.size() - 1));
+            after = Command.userId(page.get(page.size() - 1));
         }
     }
 

@@ -1,8 +1,7 @@
 package dev.likewise.node.work;
 
-import java.util.List;
-
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

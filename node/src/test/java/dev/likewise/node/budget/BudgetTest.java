@@ -36,7 +36,14 @@ class BudgetTest {
         assertThat(budget.used()).isEqualTo(2_000);
         assertThat(budget.lease(ANN).grow(1)).contains(new Rejection(Resource.BODY_BYTES, Cause.SHARE));
         assertThat(budget.lease(BOB).grow(1_000)).isEmpty();
-        assertThat(budget.usage()).isEqualTo(new Usage(Resource.BODY_BYTES, 3_000, 10_000, 0, 2, Optional.of(new Rejection(Resource.BODY_BYTES, Cause.SHARE))));
+        assertThat(budget.usage())
+                .isEqualTo(new Usage(
+                        Resource.BODY_BYTES,
+                        3_000,
+                        10_000,
+                        0,
+                        2,
+                        Optional.of(new Rejection(Resource.BODY_BYTES, Cause.SHARE))));
     }
 
     @Test

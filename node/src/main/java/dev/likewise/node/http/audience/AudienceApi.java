@@ -26,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
 
 /** The routes for views and for trending posts, and the number of a post's viewers. Safe for all threads. */
 public final class AudienceApi implements AutoCloseable {
@@ -52,7 +50,8 @@ public final class AudienceApi implements AutoCloseable {
                 settings.intervalMillis(),
                 services.budgets().of(Resource.VIEW_BYTES),
                 counters,
-                backend.clock(), services.supervisor());
+                backend.clock(),
+                services.supervisor());
     }
 
     /** The routes of the public port. */
@@ -120,7 +119,8 @@ public final class AudienceApi implements AutoCloseable {
             services.pool().run(responder, () -> {
                 List<View> views = parse(request);
                 List<String> posts = views.stream().map(View::post).toList();
-                services.admission().admitViews(request, posts, responder, () -> responder.respond(take(request, views)));
+                services.admission()
+                        .admitViews(request, posts, responder, () -> responder.respond(take(request, views)));
             });
         }
 

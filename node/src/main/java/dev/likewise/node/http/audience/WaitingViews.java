@@ -10,7 +10,6 @@ import dev.likewise.node.http.audience.StoredSketches.Fresh;
 import dev.likewise.node.http.server.HttpCounters.ViewCounters;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
@@ -23,8 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +62,8 @@ final class WaitingViews implements AutoCloseable {
 
     WaitingViews(
             StoredSketches stored,
-            long intervalMillis, Budget budget,
+            long intervalMillis,
+            Budget budget,
             ViewCounters counters,
             Clock clock,
             Supervisor supervisor) {

@@ -34,7 +34,8 @@ public final class Auth implements AutoCloseable {
     private final Optional<FairExecutor> pool;
     private final Worker watch;
 
-    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor) throws IOException {
+    private Auth(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor)
+            throws IOException {
         Optional<WatchedFiles<TokenCache>> cache = Optional.empty();
         if (settings.visitors().filter(Visitors::makesKey).isPresent()) {
             VisitorTokens.makeKeyFile(settings.visitors().get().keyFile());
@@ -54,10 +55,7 @@ public final class Auth implements AutoCloseable {
         }
         // Threads start last, so that no exception leaves one running.
         pool = cache.map(used -> new FairExecutor(
-                supervisor,
-                "auth",
-                settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS),
-                queuedChecks));
+                supervisor, "auth", settings.jwt().map(JwtSettings::threads).orElse(VISITOR_THREADS), queuedChecks));
         Optional<BearerCredentials> bearer =
                 cache.map(tokens -> new BearerCredentials(tokens, pool.orElseThrow(), counters));
         credentials = settings.needsTokens() ? bearer.orElseThrow() : new ClaimedCredentials(bearer);
@@ -71,7 +69,8 @@ public final class Auth implements AutoCloseable {
      * @param clock the time of day, for the validity of tokens
      * @throws IOException if a file cannot be used; nothing is left running then
      */
-    public static Auth start(AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor)
+    public static Auth start(
+            AuthSettings settings, Clock clock, HttpCounters counters, Budget queuedChecks, Supervisor supervisor)
             throws IOException {
         return new Auth(settings, clock, counters, queuedChecks, supervisor);
     }

@@ -11,8 +11,6 @@ import dev.likewise.node.http.server.HttpCounters.TokenFault;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.Request;
-import dev.likewise.node.http.server.Responder;
-import dev.likewise.node.http.server.WebSocket;
 import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.security.WatchedFiles;
 import io.netty.handler.codec.http.HttpHeaderNames;

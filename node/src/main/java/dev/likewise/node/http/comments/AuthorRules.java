@@ -38,7 +38,9 @@ final class AuthorRules {
         if (discussion.isViewersPost()) {
             return Status.VISIBLE;
         }
-        if (hiddenWords(discussion.author()).filter(hidden -> hidden.areIn(text)).isPresent()) {
+        if (hiddenWords(discussion.author())
+                .filter(hidden -> hidden.areIn(text))
+                .isPresent()) {
             return Status.FILTERED;
         }
         return discussion.policy().approveFirst() || isRestricted(discussion) ? Status.RESTRICTED : Status.VISIBLE;

@@ -1,16 +1,12 @@
 package dev.likewise.node.http.events;
 
 import dev.likewise.node.http.server.LoopMembers;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.node.work.Worker;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The open streams of {@code /v1/changes}. Ten times a second each stream checks on its event loop whether there may be

@@ -89,7 +89,8 @@ final class NewPosts {
 
     private void lookUp(Request request, List<String> posts, Awaiting asker, Runnable admitted) {
         // If the pool is full, it drops the lookup, which then times out.
-        new CompletableFuture<List<String>>().completeAsync(
+        new CompletableFuture<List<String>>()
+                .completeAsync(
                         () -> {
                             reader.expect(posts, EVIDENCE);
                             return unknownAmong(posts, reader);

@@ -48,7 +48,12 @@ public record Services(
      * @throws IOException if the filter's token cannot be read
      */
     public static Services of(
-            HttpSettings settings, HttpBackend.Core backend, Credentials credentials, RateLimits rates, ReadPool pool, Budgets budgets)
+            HttpSettings settings,
+            HttpBackend.Core backend,
+            Credentials credentials,
+            RateLimits rates,
+            ReadPool pool,
+            Budgets budgets)
             throws IOException {
         CommentSettings comments = settings.comments();
         HttpCounters counters = backend.observed().counters();

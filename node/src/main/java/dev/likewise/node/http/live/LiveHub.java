@@ -11,9 +11,6 @@ import dev.likewise.node.config.Settings.LiveSettings;
 import dev.likewise.node.http.likes.Services;
 import dev.likewise.node.http.server.HttpCounters.LiveCounters;
 import dev.likewise.node.http.server.LoopMembers;
-import dev.likewise.node.http.server.ProblemException;
-import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.security.SafeLog;
 import dev.likewise.node.work.Worker;
 import dev.likewise.replication.store.StoreException;
 import java.time.Duration;
@@ -57,7 +54,6 @@ public final class LiveHub implements CountWatch, AutoCloseable {
     private static final long SLOT_MILLIS = 20;
 
     private static final long SLOTS_MAX = 64;
-
 
     /** A post with more watchers always goes by the slots, because one burst to all of them would delay taps. */
     private static final int AT_ONCE_WATCHERS_MAX = 1_000;

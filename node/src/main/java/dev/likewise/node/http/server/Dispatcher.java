@@ -211,7 +211,8 @@ public final class Dispatcher {
         responder.guard(() -> {
             if (request.caller().revoked().getAsBoolean()) {
                 throw new ProblemException(
-                                ProblemType.UNAUTHORIZED, "Authorization: the token was revoked while the request waited")
+                                ProblemType.UNAUTHORIZED,
+                                "Authorization: the token was revoked while the request waited")
                         .with("WWW-Authenticate", "Bearer error=\"invalid_token\"");
             }
             if (body.isEmpty() || request.isSafe()) {

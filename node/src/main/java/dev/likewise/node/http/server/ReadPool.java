@@ -3,7 +3,6 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Resource;
-import dev.likewise.node.http.server.HttpCounters.ShedReason;
 import dev.likewise.node.work.Supervisor;
 
 /** The threads that wait for the disk, so that event loops need not. Reads beyond the queue are shed. */

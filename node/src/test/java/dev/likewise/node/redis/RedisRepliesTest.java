@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.ThroughGateway;
+import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,7 +49,7 @@ class RedisRepliesTest {
     @Test
     @Tag("judges")
     void redisGivesTheReplies() throws Exception {
-        InetSocketAddress address = new InetSocketAddress("127.0.77.2", 16_379);
+        InetSocketAddress address = new InetSocketAddress("127.0.0.1", FreePorts.next());
         Process redis = new ProcessBuilder(
                         "redis-server",
                         "--bind",

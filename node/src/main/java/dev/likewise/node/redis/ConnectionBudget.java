@@ -37,6 +37,10 @@ final class ConnectionBudget extends ChannelInboundHandlerAdapter {
         subscriptions = budgets.of(Resource.SUBSCRIPTIONS).lease(Client.TRUSTED);
     }
 
+    Client client() {
+        return client;
+    }
+
     /** Charges the connection itself, until {@link #close}. */
     Optional<Rejection> open() {
         return budgets.cpu().check(client).or(() -> connection.grow(1));

@@ -113,6 +113,10 @@ final class Queries {
     }
 
     private List<String> likers(Position from, int max, Caller caller, LikeReader reader) {
+        return likerIds(from, max, caller, reader).stream().map(Command::wordOf).toList();
+    }
+
+    private List<String> likerIds(Position from, int max, Caller caller, LikeReader reader) {
         if (visibility == LikersVisibility.SCOPE && !caller.has(LikersVisibility.SCOPE_NAME)) {
             throw new RedisError("NOPERM the token lacks the scope " + LikersVisibility.SCOPE_NAME);
         }
@@ -121,7 +125,7 @@ final class Queries {
         if (reader.isHidden(from.post().id(), null)) {
             throw hidden();
         }
-        return found.stream().map(liker -> Command.wordOf(liker.member())).toList();
+        return found.stream().map(PresentMember::member).toList();
     }
 
     private Set<String> intersection(Command command, Caller caller, LikeReader reader) {
@@ -146,8 +150,8 @@ final class Queries {
         Set<String> all = new LinkedHashSet<>();
         String after = "";
         while (true) {
-            List<String> page = likers(new Position(post, after), LIKERS_MAX, caller, reader);
-            all.addAll(page);
+            List<String> page = likerIds(new Position(post, after), LIKERS_MAX, caller, reader);
+            page.forEach(id -> all.add(Command.wordOf(id)));
             if (all.size() > max) {
                 throw RedisError.tooLarge(
                         "SMEMBERS and SINTER read at most " + WHOLE_SETS_MAX + " likers: use SSCAN or SMISMEMBER");
@@ -155,7 +159,7 @@ final class Queries {
             if (page.size() < LIKERS_MAX) {
                 return all;
             }
-            after = Command.id("user", page.get(page.size() - 1));
+            after = page.get(page.size() - 1);
         }
     }
 

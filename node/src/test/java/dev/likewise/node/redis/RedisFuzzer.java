@@ -72,14 +72,15 @@ public final class RedisFuzzer {
     private static void checkArguments(List<String> words) {
         for (String word : words) {
             try {
-                assertThat(Command.wordOf(Command.id("user", word))).isEqualTo(word);
+                String id = new Command(List.of("GET", word), null).post(1).id();
+                assertThat(Command.wordOf(id)).isEqualTo(word);
                 Glob pattern = new Glob(word);
                 // A pattern that matches a word matches it behind a wildcard as well.
                 if (pattern.matches(words.get(0))) {
                     assertThat(new Glob("*" + word).matches("x" + words.get(0))).isTrue();
                 }
             } catch (RedisError notAnId) {
-                assertThat(notAnId.getMessage()).startsWith("ERR user");
+                assertThat(notAnId.getMessage()).startsWith("ERR post");
             }
         }
     }

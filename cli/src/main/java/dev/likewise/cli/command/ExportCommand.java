@@ -8,7 +8,6 @@ import dev.likewise.cli.client.NodeClient.FeedPage;
 import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.DumpConverter;
 import dev.likewise.cli.consumer.MergedRegisters;
-import dev.likewise.cli.consumer.MergedRegisters.Lines;
 import dev.likewise.cli.dump.CsvExport;
 import dev.likewise.cli.dump.Dates;
 import dev.likewise.cli.shell.ExitCode;

@@ -139,5 +139,11 @@ public final class Budget {
                 force(-amount);
             }
         }
+
+        public long amount() {
+            synchronized (Budget.this) {
+                return amount;
+            }
+        }
     }
 }

@@ -10,6 +10,7 @@ import dev.likewise.node.config.NodeConfig;
 import dev.likewise.node.http.likes.Filter.Verdict;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.security.CapturedLog;
+import dev.likewise.node.work.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +45,7 @@ class FilterTest {
                 .with(
                         "filter-token-file",
                         Files.writeString(dir.resolve("token"), token).toString());
-        try (Filter filter = new Filter(config.settings().comments(), new HttpCounters().filter())) {
+        try (Filter filter = new Filter(config.settings().comments(), new HttpCounters().filter(), new Supervisor())) {
             return filter.call("{}".getBytes(UTF_8)).join();
         } finally {
             server.stop(0);

@@ -144,6 +144,10 @@ class DamagedRowsTest {
                 .isEqualTo(410);
         assertThat(get(us, "/v1/export").body().lines()).hasSize(20);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isEqualTo(2);
+
+// The shard has trimmed its log by the time that health has run again.
+awaitAlert(us, "LikewiseRowsUnreadable");
+assertThat(tap(us, "other", "ann", true)).succeedsWithin(LIMIT);
     }
 
     @Test

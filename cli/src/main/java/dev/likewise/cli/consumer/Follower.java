@@ -174,7 +174,8 @@ public final class Follower {
                 ChangesPage page = read.get();
                 if (page.unreadableRows() > 0) {
                     LOG.error(
-                            "The export lacks {} unreadable rows of {}, so this consumer takes them for removed;" + " run 'likewise audit' there",
+                            "The export lacks {} unreadable rows of {}, so this consumer takes them for removed;"
+                                    + " run 'likewise audit' there",
                             page.unreadableRows(),
                             nodes.get(current).url());
                 }

@@ -74,7 +74,8 @@ public final class ImportFuzzer {
         assertThat(DumpLine.decode(DumpLine.encode(lines))).isEqualTo(lines);
 
         // An export has no unlikes, and one line for each register.
-        Optional<DumpLine> exported = lines.stream().filter(line -> !line.isUnlike()).findFirst();
+        Optional<DumpLine> exported =
+                lines.stream().filter(line -> !line.isUnlike()).findFirst();
         if (exported.isPresent()) {
             CsvExport csv = new CsvExport(true);
             Path export = Files.writeString(

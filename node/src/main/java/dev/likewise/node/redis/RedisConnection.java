@@ -336,7 +336,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Awai
     private void run(Command command) {
         switch (command.verb()) {
             case SADD, SREM -> writes.add(command);
-            case SISMEMBER, SMISMEMBER, SCARD, SRANDMEMBER, SSCAN, SMEMBERS, SINTER, EXISTS, TYPE, GET, MGET -> query(command);
+            case SISMEMBER, SMISMEMBER, SCARD, SRANDMEMBER, SSCAN, SMEMBERS, SINTER, EXISTS, TYPE, GET, MGET ->
+                query(command);
             case SUBSCRIBE, PSUBSCRIBE -> {
                 requireJoined();
                 subscriber.run(command);

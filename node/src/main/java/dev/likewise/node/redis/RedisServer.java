@@ -79,7 +79,8 @@ public final class RedisServer implements AutoCloseable {
             counters.dropped().increment();
             if (http.tls().isEmpty()) {
                 // Client libraries recognize the first words.
-                String error = "-ERR max number of clients reached: " + rejection.get().message() + "\r\n";
+                String error =
+                        "-ERR max number of clients reached: " + rejection.get().message() + "\r\n";
                 channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), error));
             }
             channel.close();

@@ -32,7 +32,12 @@ final class Subscriber {
     private final Queue<Iterator<Publisher.Count>> ticks = new ArrayDeque<>();
     private int backlog;
 
-    Subscriber(Publisher publisher, HttpCounters counters, RedisConnection connection, Replies replies, Budget.Lease channelLease) {
+    Subscriber(
+            Publisher publisher,
+            HttpCounters counters,
+            RedisConnection connection,
+            Replies replies,
+            Budget.Lease channelLease) {
         this.publisher = publisher;
         this.counters = counters;
         this.connection = connection;

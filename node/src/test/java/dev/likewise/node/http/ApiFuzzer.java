@@ -149,7 +149,8 @@ public final class ApiFuzzer implements AutoCloseable {
         try {
             StringBuilder frames = new StringBuilder();
             for (String message : lines(messages)) {
-                frames.append(new String(RawSocket.frame(FINAL | TEXT_FRAME, message.getBytes(ISO_8859_1)), ISO_8859_1));
+                frames.append(
+                        new String(RawSocket.frame(FINAL | TEXT_FRAME, message.getBytes(ISO_8859_1)), ISO_8859_1));
             }
             frames.append(new String(RawSocket.frame(FINAL | TEXT_FRAME, LAST_MESSAGE.getBytes(UTF_8)), ISO_8859_1));
             socket.client().send(frames.toString());

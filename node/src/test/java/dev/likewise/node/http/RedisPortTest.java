@@ -326,7 +326,8 @@ class RedisPortTest {
         client.send("*3|$4|AUTH|$9000|" + "x".repeat(9_000));
         await(() -> budget(BODY_BYTES).used() == 8 << 10);
         assertThat(client.rest())
-                .isEqualTo("-NOAUTH closing the connection after 2000 ms without a valid token (http-request-timeout)|");
+                .isEqualTo(
+                        "-NOAUTH closing the connection after 2000 ms without a valid token (http-request-timeout)|");
     }
 
     @Test
@@ -408,7 +409,9 @@ class RedisPortTest {
         first.send("SUBSCRIBE" + names(1_000) + "|PSUBSCRIBE" + names(256));
         await(() -> running.counters.redis().subscriptions().sum() == 1_256);
         RedisSocket second = connect();
-        assertThat(second.send("SUBSCRIBE likes:p").line()).startsWith("-TRYAGAIN").contains("live-watched-max");
+        assertThat(second.send("SUBSCRIBE likes:p").line())
+                .startsWith("-TRYAGAIN")
+                .contains("live-watched-max");
         assertThat(second.send("PSUBSCRIBE *").line()).startsWith("-TRYAGAIN").contains("256");
         assertThat(second.send("SUBSCRIBE news").line()).startsWith("-ERR no such channel");
         first.close();
@@ -505,7 +508,9 @@ class RedisPortTest {
         stranger.send(auth).expect("+OK");
         connect().send(auth).expect("+OK");
         connect().send(auth).expect("+OK");
-        assertThat(connect().rest()).startsWith("-ERR max number of clients reached").contains("connections-max");
+        assertThat(connect().rest())
+                .startsWith("-ERR max number of clients reached")
+                .contains("connections-max");
     }
 
     @Test
@@ -520,7 +525,8 @@ class RedisPortTest {
     @EnabledOnOs(OS.LINUX)
     void idleConnectionIsProbedWithinTwoMinutes() throws IOException {
         start(new RunningNode()).send("PING").expect("+PONG");
-        // An established socket on the server's port, whose timer 2 (keepalive) expires in so many hundredths of a second.
+        // An established socket on the server's port, whose timer 2 (keepalive) expires in so many hundredths of a
+        // second.
         Pattern socket = Pattern.compile(
                 ":%04X \\w+:\\w+ 01 \\S+ 02:(\\w+) ".formatted(server.address().getPort()));
         await(() -> {

@@ -16,7 +16,8 @@ import java.util.Optional;
 /** Settings for tests: free ports on loopback. */
 final class TestSettings {
     /** Small enough to be passed by in a test. */
-    static final Limits LIMITS = new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
+    static final Limits LIMITS =
+            new Limits(16 << 10, 16 << 10, 1 << 20, 8 << 20, 8, 64, 128, 64L << 20, 64L << 20, 64L << 20, 0);
 
     private static final InetSocketAddress FREE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -77,7 +78,12 @@ final class TestSettings {
     }
 
     private static HttpSettings with(
-            AuthSettings auth, RateSettings rates, LiveSettings live, Timeouts timeouts, CommentSettings comments, Limits limits) {
+            AuthSettings auth,
+            RateSettings rates,
+            LiveSettings live,
+            Timeouts timeouts,
+            CommentSettings comments,
+            Limits limits) {
         HttpSettings usual = usual();
         return new HttpSettings(
                 FREE,

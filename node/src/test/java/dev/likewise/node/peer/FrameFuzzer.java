@@ -92,7 +92,8 @@ public final class FrameFuzzer {
             StoredRecord sealed = builder.seal(1, 0, record.committedAt(), record.columns());
             RecordReader.DecodedRecord again = RecordReader.read(sealed);
             assertThat(again).isEqualTo(record);
-            assertThat(RecordScan.movedSubjects(sealed)).isEqualTo(again.columns().keySet());
+            assertThat(RecordScan.movedSubjects(sealed))
+                    .isEqualTo(again.columns().keySet());
         });
     }
 

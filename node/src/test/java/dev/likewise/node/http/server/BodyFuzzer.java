@@ -62,7 +62,8 @@ public final class BodyFuzzer {
             accepted(() -> fields.number(name, 0))
                     .ifPresent(number -> assertThat(Double.isFinite(number)).isTrue());
             accepted(() -> fields.ids(name, Integer.MAX_VALUE))
-                    .ifPresent(ids -> assertThat(value.equals(STRICT.valueToTree(ids))).isTrue());
+                    .ifPresent(ids ->
+                            assertThat(value.equals(STRICT.valueToTree(ids))).isTrue());
         }
     }
 

@@ -138,7 +138,8 @@ class TokenCommandTest {
     @Test
     void aNodeWithoutItsSecretFoundsNothing() {
         Path missing = directory.resolve("missing");
-        CommandRun run = CommandRun.of(arguments("--auth", "jwt", "--jwt-jwks-file", missing.toString()));
+        CommandRun run = CommandRun.of(
+                arguments("--auth", "jwt", "--jwt-jwks-file", missing.toString(), "--jwt-audience", "likes"));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err())

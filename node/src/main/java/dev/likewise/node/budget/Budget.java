@@ -58,7 +58,8 @@ public final class Budget {
         return rejections.usage(used(), limit);
     }
 
-    private boolean hasShare(Client client) {
+    /** Whether a client is limited to a share, and not only by the limit. */
+    public boolean hasShare(Client client) {
         return sharePercent > 0 && !client.isTrusted();
     }
 

@@ -55,7 +55,7 @@ enum Attack {
             case UNREAD_PIPELINE -> attacker.send(30, repeat(ascii(head("GET /openapi.yaml")), 200));
             case IDLE_CONNECTIONS -> attacker.send(2_000);
             case EVENT_STREAMS -> {
-                String stream = "/v1/likes/stream?posts=" + join(200, ",", i -> unique + i);
+                String stream = "/v1/likes/stream?posts=" + join(200, ",", i -> "watched-" + i);
                 attacker.send(1, prefaceWithZeroWindow(), streams(128, "GET", stream, null));
             }
             case UNFINISHED_BODIES ->

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Threads for work that would block an event loop. Clients take turns, so a task waits for at most one task of each
- * other client, however many those have queued. A budget bounds the queue. Thread-safe.
+ * other client, however many those have queued. An address that has a share also occupies at most a quarter of the
+ * threads, so that its slow tasks do not delay everyone's. A budget bounds the queue. Thread-safe.
  */
 public final class FairExecutor implements AutoCloseable {
     private static final long STOP_SECONDS = 10;
@@ -22,11 +23,10 @@ public final class FairExecutor implements AutoCloseable {
     private final Budget queued;
     private final ExecutorService threads;
 
-    // Guarded by this. Only clients with waiting tasks have a lane.
-    private final Map<Client, Lane> lanes = new HashMap<>();
-    private final Queue<Lane> turns = new ArrayDeque<>();
+    private final int threadsPerAddress;
 
-    private record Lane(Client client, Budget.Lease lease, Queue<Runnable> tasks) {}
+    /** Guarded by this. Only clients with waiting or running tasks have a lane. */
+    private final Map<Client, Lane> lanes = new HashMap<>();
 
     /**
      * @param name of the worker in logs and metrics
@@ -35,6 +35,7 @@ public final class FairExecutor implements AutoCloseable {
      */
     public FairExecutor(Supervisor supervisor, String name, int size, Budget queued) {
         this.queued = queued;
+        this.threadsPerAddress = Math.max(1, size / 4);
         this.threads = supervisor.pool(name, size);
     }
 
@@ -43,33 +44,60 @@ public final class FairExecutor implements AutoCloseable {
         if (threads.isShutdown()) {
             return Optional.empty();
         }
-        Lane known = lanes.get(client);
-        Lane lane = known != null ? known : new Lane(client, queued.lease(client), new ArrayDeque<>());
-        Optional<Rejection> rejection = lane.lease().grow(1);
+        Lane lane = lanes.computeIfAbsent(client, Lane::new);
+        Optional<Rejection> rejection = lane.lease.grow(1);
         if (rejection.isEmpty()) {
-            if (known == null) {
-                lanes.put(client, lane);
-                turns.add(lane);
-            }
-            lane.tasks().add(task);
-            threads.execute(() -> next().run());
+            lane.tasks.add(task);
         }
+        lane.advance();
         return rejection;
     }
 
-    private synchronized Runnable next() {
-        Lane lane = turns.remove();
-        Runnable task = lane.tasks().remove();
-        lane.lease().grow(-1);
-        if (lane.tasks().isEmpty()) {
-            lanes.remove(lane.client());
-        } else {
-            turns.add(lane);
+    /** One client's tasks. A lane has at most one place in the threads' queue, which makes that queue a round robin. */
+    private final class Lane {
+        private final Client client;
+        private final Budget.Lease lease;
+        private final Queue<Runnable> tasks = new ArrayDeque<>();
+        private boolean waitsForTurn;
+        private int running;
+
+        Lane(Client client) {
+            this.client = client;
+            this.lease = queued.lease(client);
         }
-        return task;
+
+        /** Call with the executor's lock. */
+        void advance() {
+            boolean mayRun = running < threadsPerAddress || !queued.hasShare(client);
+            if (tasks.isEmpty() && running == 0) {
+                lanes.remove(client);
+            } else if (!tasks.isEmpty() && !waitsForTurn && mayRun && !threads.isShutdown()) {
+                waitsForTurn = true;
+                threads.execute(this::runNext);
+            }
+        }
+
+        private void runNext() {
+            Runnable task;
+            synchronized (FairExecutor.this) {
+                task = tasks.remove();
+                lease.grow(-1);
+                waitsForTurn = false;
+                running++;
+                advance();
+            }
+            try {
+                task.run();
+            } finally {
+                synchronized (FairExecutor.this) {
+                    running--;
+                    advance();
+                }
+            }
+        }
     }
 
-    /** Accepts no more tasks, and waits up to 10 s for the queued ones. */
+    /** Accepts no more tasks, drops most of the waiting ones, and waits up to 10 s for the rest. */
     @Override
     public void close() {
         synchronized (this) {

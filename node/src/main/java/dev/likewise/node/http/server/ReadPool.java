@@ -50,7 +50,7 @@ public final class ReadPool implements AutoCloseable {
         return threads.offer(client, reading).isEmpty();
     }
 
-    /** Takes no more reads, and waits for the queued ones. */
+    /** Takes no more reads, and waits for the running ones. */
     @Override
     public void close() {
         bulk.close();

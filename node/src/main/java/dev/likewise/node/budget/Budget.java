@@ -141,6 +141,12 @@ public final class Budget {
             }
         }
 
+        public Client client() {
+            synchronized (Budget.this) {
+                return client;
+            }
+        }
+
         public long amount() {
             synchronized (Budget.this) {
                 return amount;

@@ -27,10 +27,11 @@ final class ConnectionBudget extends ChannelInboundHandlerAdapter {
     private final Budget.Lease connection;
     private volatile Client client;
 
-    ConnectionBudget(Budgets budgets, Client client) {
+    /** @param connection the lease of the connection itself */
+    ConnectionBudget(Budgets budgets, Budget.Lease connection) {
         this.budgets = budgets;
-        this.client = client;
-        connection = budgets.of(Resource.CONNECTIONS).lease(client);
+        this.connection = connection;
+        client = connection.client();
         commands = new Memory(budgets.of(Resource.BODY_BYTES).lease(client));
         replies = new Memory(budgets.of(Resource.RESPONSE_BYTES).lease(client));
         // Only authenticated clients can subscribe.
@@ -39,15 +40,6 @@ final class ConnectionBudget extends ChannelInboundHandlerAdapter {
 
     Client client() {
         return client;
-    }
-
-    /** Charges the connection itself, until {@link #close}. */
-    Optional<Rejection> open() {
-        return budgets.cpu().check(client).or(() -> connection.grow(1));
-    }
-
-    void close() {
-        connection.release();
     }
 
     /** Lifts the address's share, because one back end may legitimately open most of the connections. */

@@ -2,11 +2,13 @@ package dev.likewise.node.redis;
 
 import dev.likewise.node.api.Reads;
 import dev.likewise.node.api.Taps;
+import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Client;
 import dev.likewise.node.budget.Rejection;
 import dev.likewise.node.config.HostPort.ListenException;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.likes.Services;
+import dev.likewise.node.http.server.Acceptor;
 import dev.likewise.node.http.server.HttpCounters.RedisCounters;
 import dev.likewise.node.http.server.HttpServer;
 import io.netty.buffer.ByteBufUtil;
@@ -18,8 +20,8 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -59,7 +61,7 @@ public final class RedisServer implements AutoCloseable {
         services = beside.live().services();
         queries = new Queries(services.likersVisibility(), taps);
         publisher = new Publisher(services.reader(), beside.live().settings(), services.supervisor());
-        ChannelFuture bound = http.listen(address, this::accept);
+        ChannelFuture bound = http.listen(address, new Redis());
         listening = bound.channel();
         if (!bound.isSuccess()) {
             close();
@@ -68,25 +70,30 @@ public final class RedisServer implements AutoCloseable {
         reads.watch(beside.watch().and(publisher));
     }
 
-    private void accept(SocketChannel channel) {
-        RedisCounters counters = services.counters().redis();
-        Client client = Handshake.usesTokens(services)
-                ? http.budgets().clientOf(channel.remoteAddress().getAddress())
-                : Client.TRUSTED;
-        ConnectionBudget budget = new ConnectionBudget(http.budgets(), client);
-        Optional<Rejection> rejection = budget.open();
-        if (rejection.isPresent()) {
-            counters.dropped().increment();
+    private final class Redis implements Acceptor.Protocol {
+        @Override
+        public Client clientOf(InetAddress peer) {
+            return Handshake.usesTokens(services) ? http.budgets().clientOf(peer) : Client.TRUSTED;
+        }
+
+        @Override
+        public void accepted(SocketChannel channel, Budget.Lease lease) {
+            accept(channel, new ConnectionBudget(http.budgets(), lease));
+        }
+
+        @Override
+        public void rejected(SocketChannel channel, Rejection rejection) {
+            services.counters().redis().dropped().increment();
             if (http.tls().isEmpty()) {
                 // Client libraries recognize the first words.
-                String error =
-                        "-ERR max number of clients reached: " + rejection.get().message() + "\r\n";
+                String error = "-ERR max number of clients reached: " + rejection.message() + "\r\n";
                 channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), error));
             }
-            channel.close();
-            return;
         }
-        channel.closeFuture().addListener(closed -> budget.close());
+    }
+
+    private void accept(SocketChannel channel, ConnectionBudget budget) {
+        RedisCounters counters = services.counters().redis();
         enableKeepAlive(channel);
         channel.pipeline().addLast(budget);
         http.tls().ifPresent(tls -> channel.pipeline().addLast(tls.context().newHandler(channel.alloc())));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.likewise.node.http.auth.DevelopmentToken;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,7 +25,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,8 @@ class AbuseTest {
 
         attack(node.url(), node.adminUrl(), node::requireAlive);
 
-        assertThat(send("GET", node.adminUrl() + "/v1/admin/health", "", "").body()).contains("LikewiseAddressOverShare");
+        assertThat(send("GET", node.adminUrl() + "/v1/admin/health", "", "").body())
+                .contains("LikewiseAddressOverShare");
         assertThat(node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
     }
 
@@ -106,13 +107,16 @@ class AbuseTest {
                 node.requireAlive();
             });
 
-            assertThat(send("GET", "http://" + admin + "/v1/admin/status", "", "").body()).contains("exceeds its share");
+            assertThat(send("GET", "http://" + admin + "/v1/admin/status", "", "")
+                            .body())
+                    .contains("exceeds its share");
             assertThat(gateway.printed() + node.printed()).doesNotContain("OutOf", "ERROR", "\tat ");
         }
     }
 
     private void attack(String url, String adminUrl, Runnable requireAlive) throws Exception {
-        await().atMost(TIMEOUT.multipliedBy(6)).until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
+        await().atMost(TIMEOUT.multipliedBy(6))
+                .until(() -> send("GET", adminUrl + "/readyz", "", "").statusCode() == 200);
         addLargeComments(url);
         AtomicInteger completeRounds = new AtomicInteger();
         List<Future<?>> running = startAttacks(URI.create(url), completeRounds);
@@ -128,33 +132,44 @@ class AbuseTest {
             honestRequest(url, i).ifPresent(failures::add);
             slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
             requireAlive.run();
-            // About 50 requests a second, which is within the rate limits.
-            over.await(20, TimeUnit.MILLISECONDS);
+            // At most 100 requests a second, which is within the rate limits.
+            over.await(10, TimeUnit.MILLISECONDS);
         }
         String metrics = send("GET", adminUrl + "/metrics", "", "").body();
         stopAttacks();
         for (Future<?> attack : running) {
             attack.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
-        System.out.printf("%d rounds of attacks; %d failures; slowest response %d ms%n", completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos));
-        metrics.lines().filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used")).forEach(System.out::println);
+        System.out.printf(
+                "%d rounds of attacks; %d failures; slowest response %d ms%n",
+                completeRounds.get(), failures.size(), TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+        metrics.lines()
+                .filter(line -> line.startsWith("likewise_budget") || line.startsWith("jvm_memory_used"))
+                .forEach(System.out::println);
 
         assertThat(failures).hasSizeLessThanOrEqualTo(HONEST_REQUESTS / 100);
         // Otherwise the attacks would have been too weak to prove anything.
-        for (String resource : List.of("connections", "request_bytes", "body_bytes", "response_bytes", "subscriptions")) {
-            assertThat(metrics).containsPattern("rejections_total\\{cause=\"share\",resource=\"" + resource + "\"} [1-9]");
+        for (String resource :
+                List.of("connections", "request_bytes", "body_bytes", "response_bytes", "subscriptions")) {
+            assertThat(metrics)
+                    .containsPattern("rejections_total\\{cause=\"share\",resource=\"" + resource + "\"} [1-9]");
         }
-        await().atMost(TIMEOUT.multipliedBy(6)).untilAsserted(() -> assertThat(send("GET", adminUrl + "/metrics", "", "").body().lines())
-                .filteredOn(line -> line.startsWith("likewise_budget_used") && !line.matches(".*\"(connections|view_bytes)\".*"))
-                .isNotEmpty()
-                .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
+        await().atMost(TIMEOUT.multipliedBy(6))
+                .untilAsserted(() -> assertThat(send("GET", adminUrl + "/metrics", "", "")
+                                .body()
+                                .lines())
+                        .filteredOn(line -> line.startsWith("likewise_budget_used")
+                                && !line.matches(".*\"(connections|view_bytes)\".*"))
+                        .isNotEmpty()
+                        .allMatch(line -> line.endsWith(" 0.0") || line.endsWith(" 0")));
     }
 
     private void addLargeComments(String url) throws Exception {
         String quotes = "{\"text\":\"" + "\\\"".repeat(10_000) + "\"}";
         for (int i = 0; i < 3 * Attack.LARGE_POSTS; i++) {
             String post = "large-" + (i < 2 * Attack.LARGE_POSTS ? i / 2 : 0);
-            HttpResponse<String> response = send("POST", url + "/v1/posts/" + post + "/comments", "author-" + i, quotes);
+            HttpResponse<String> response =
+                    send("POST", url + "/v1/posts/" + post + "/comments", "author-" + i, quotes);
             assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
         }
     }
@@ -165,7 +180,10 @@ class AbuseTest {
             for (int i = 0; i < ADDRESSES_PER_ATTACK; i++) {
                 String address = "127.66." + attackers.size() + ".1";
                 Attacker attacker = new Attacker(
-                        address, new InetSocketAddress(HOST, url.getPort()), new InetSocketAddress(HOST, redisPort), token(address));
+                        address,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort()),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), redisPort),
+                        token(address));
                 attackers.add(attacker);
                 running.add(threads.submit(() -> {
                     for (int round = 0; round < ROUNDS_MAX && over.getCount() > 0; round++) {
@@ -208,7 +226,8 @@ class AbuseTest {
         }
     }
 
-    private HttpResponse<String> send(String method, String url, String user, String json) throws IOException, InterruptedException {
+    private HttpResponse<String> send(String method, String url, String user, String json)
+            throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
                 .timeout(TIMEOUT)
                 .method(method, HttpRequest.BodyPublishers.ofString(json))
@@ -224,7 +243,8 @@ class AbuseTest {
     }
 
     private String token(String user) throws IOException {
-        return new DevelopmentToken(user, List.of(), Optional.empty(), Optional.empty(), Instant.now(), Duration.ofHours(1))
+        return new DevelopmentToken(
+                        user, List.of(), Optional.empty(), Optional.empty(), Instant.now(), Duration.ofHours(1))
                 .signed(home.resolve("secret"));
     }
 }

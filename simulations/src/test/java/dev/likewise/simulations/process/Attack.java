@@ -44,14 +44,16 @@ enum Attack {
         String authorization = "Authorization: " + attacker.bearer();
         String unique = UUID.randomUUID().toString();
         switch (this) {
-            case COMPRESSED_BODIES_WITH_A_FORGED_TOKEN -> attacker.send(1, prefaceWithZeroWindow(), bombs("Bearer " + unique));
+            case COMPRESSED_BODIES_WITH_A_FORGED_TOKEN ->
+                attacker.send(1, prefaceWithZeroWindow(), bombs("Bearer " + unique));
             case COMPRESSED_BODIES -> attacker.send(1, prefaceWithZeroWindow(), bombs(attacker.bearer()));
             case UNREAD_FEED_PAGES -> {
                 String feed = "/v1/likes?with=comments&posts=" + join(LARGE_POSTS, ",", i -> "large-" + i);
                 attacker.send(3, prefaceWithZeroWindow(), streams(128, "GET", feed, null));
             }
             case UNREAD_COMMENT_PAGES ->
-                attacker.send(3, prefaceWithZeroWindow(), streams(128, "GET", "/v1/posts/large-0/comments?limit=50", null));
+                attacker.send(
+                        3, prefaceWithZeroWindow(), streams(128, "GET", "/v1/posts/large-0/comments?limit=50", null));
             case UNREAD_PIPELINE -> attacker.send(30, repeat(ascii(head("GET /openapi.yaml")), 200));
             case IDLE_CONNECTIONS -> attacker.send(2_000);
             case EVENT_STREAMS -> {
@@ -59,7 +61,11 @@ enum Attack {
                 attacker.send(1, prefaceWithZeroWindow(), streams(128, "GET", stream, null));
             }
             case UNFINISHED_BODIES ->
-                attacker.send(64, ascii(head("POST /v1/likes:lookup", "Content-Type: application/json", "Content-Length: 131072")), new byte[131_000]);
+                attacker.send(
+                        64,
+                        ascii(head(
+                                "POST /v1/likes:lookup", "Content-Type: application/json", "Content-Length: 131072")),
+                        new byte[131_000]);
             case UNFINISHED_HEADS -> attacker.send(200, ascii("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(4_000)));
             case UNFINISHED_SOCKET_MESSAGES ->
                 attacker.send(
@@ -74,14 +80,21 @@ enum Attack {
                         new byte[] {1, (byte) 0x81, 0, 0, 0, 0, 'a'},
                         repeat(new byte[] {0, (byte) 0x81, 0, 0, 0, 0, 'a'}, 1_000));
             case UNFINISHED_REDIS_COMMANDS ->
-                attacker.sendToRedis(100, ascii("*9000\r\n$4\r\nSADD\r\n" + ("$100\r\n" + "x".repeat(100) + "\r\n").repeat(2_000)));
+                attacker.sendToRedis(
+                        100, ascii("*9000\r\n$4\r\nSADD\r\n" + ("$100\r\n" + "x".repeat(100) + "\r\n").repeat(2_000)));
             case VIEWS_OF_INVENTED_POSTS ->
                 attacker.send(1, ascii(join(20, "", batch -> {
                     String views = join(200, "\n", i -> "{\"post\":\"" + unique.repeat(6) + batch + "-" + i + "\"}");
-                    return head("POST /v1/views", authorization, "Content-Type: " + NDJSON, "Content-Length: " + views.length()) + views;
+                    return head(
+                                    "POST /v1/views",
+                                    authorization,
+                                    "Content-Type: " + NDJSON,
+                                    "Content-Length: " + views.length())
+                            + views;
                 })));
             case LIKES_OF_INVENTED_POSTS ->
-                attacker.send(1, ascii(join(200, "", i -> head("POST /v1/posts/" + unique + i + "/likes", authorization))));
+                attacker.send(
+                        1, ascii(join(200, "", i -> head("POST /v1/posts/" + unique + i + "/likes", authorization))));
             case FORGED_TOKENS ->
                 attacker.send(1, ascii(join(400, "", i -> head("GET /v1/me/likes", authorization + unique + i))));
             case CONTROL_FRAMES ->
@@ -92,7 +105,8 @@ enum Attack {
     }
 
     private static String head(String request, String... headers) {
-        return request + " HTTP/1.1\r\nHost: localhost\r\n" + join(headers.length, "", i -> headers[i] + "\r\n") + "\r\n";
+        return request + " HTTP/1.1\r\nHost: localhost\r\n" + join(headers.length, "", i -> headers[i] + "\r\n")
+                + "\r\n";
     }
 
     private static String join(int count, String separator, IntFunction<String> item) {
@@ -107,6 +121,16 @@ enum Attack {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return streams(128, "POST", "/v1/views", bomb.toByteArray(), "authorization", authorization, "content-type", NDJSON, "content-encoding", "gzip");
+        return streams(
+                128,
+                "POST",
+                "/v1/views",
+                bomb.toByteArray(),
+                "authorization",
+                authorization,
+                "content-type",
+                NDJSON,
+                "content-encoding",
+                "gzip");
     }
 }

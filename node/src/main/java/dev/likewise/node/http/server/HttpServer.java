@@ -3,11 +3,9 @@ package dev.likewise.node.http.server;
 import dev.likewise.node.budget.Budget;
 import dev.likewise.node.budget.Budgets;
 import dev.likewise.node.budget.Client;
-import dev.likewise.node.budget.Resource;
 import dev.likewise.node.http.server.Limits.Timeouts;
 import dev.likewise.node.work.Supervisor;
 import dev.likewise.replication.proto.ForwardedRead;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -15,19 +13,15 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -39,6 +33,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Instant;
@@ -49,7 +44,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * One listening port. It finds out which protocol a new connection speaks, and builds the pipeline for it:
@@ -62,7 +56,6 @@ import java.util.function.Consumer;
  * Safe for all threads.
  */
 public final class HttpServer implements AutoCloseable {
-    private static final int BACKLOG = 4_096;
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 << 10, 64 << 10);
 
     /** Divides the idle time when connections run short. By default the result is still above nginx's minute. */
@@ -115,7 +108,7 @@ public final class HttpServer implements AutoCloseable {
         // Every loop sweeps from the start, so that the wait of its very first request is known, too.
         loops.group.forEach(
                 loop -> sweepers.put(loop, new Connection.Sweeper(loop, timeouts.sweepMillis(), loops.supervisor)));
-        ChannelFuture bound = listen(address, this::accept);
+        ChannelFuture bound = listen(address, new Http());
         listening = bound.channel();
         if (!bound.isSuccess()) {
             close();
@@ -124,23 +117,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Opens a port on this server's event loops, for any protocol. Blocks until the result is known. */
-    public ChannelFuture listen(InetSocketAddress address, Consumer<SocketChannel> clients) {
-        return new ServerBootstrap()
-                .group(loops.group)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        clients.accept(channel);
-                    }
-                })
-                .bind(address)
-                .awaitUninterruptibly();
+    public ChannelFuture listen(InetSocketAddress address, Acceptor.Protocol protocol) {
+        return new Acceptor(budgets, protocol).bind(address, loops.acceptor, loops.group);
     }
 
     /** A {@link System#nanoTime} before the arrival of all bytes that a loop reads now. Call this on that loop. */
@@ -148,14 +126,19 @@ public final class HttpServer implements AutoCloseable {
         return sweepers.get(loop).oldestSweep();
     }
 
-    private void accept(SocketChannel channel) {
-        Client client = budgets.clientOf(channel.remoteAddress().getAddress());
-        Budget.Lease lease = budgets.of(Resource.CONNECTIONS).lease(client);
-        if (budgets.cpu().check(client).isPresent() || lease.grow(1).isPresent()) {
-            channel.close();
-            return;
+    private final class Http implements Acceptor.Protocol {
+        @Override
+        public Client clientOf(InetAddress peer) {
+            return budgets.clientOf(peer);
         }
-        channel.closeFuture().addListener(closed -> lease.release());
+
+        @Override
+        public void accepted(SocketChannel channel, Budget.Lease lease) {
+            accept(channel, lease.client());
+        }
+    }
+
+    private void accept(SocketChannel channel, Client client) {
         if (budgets.cpu().appliesTo(client)) {
             channel.pipeline().addLast(new CpuMeter(client));
         }
@@ -249,6 +232,10 @@ public final class HttpServer implements AutoCloseable {
         leaving = true;
         listening.closeFuture().await(millis);
         listening.close().awaitUninterruptibly();
+        for (EventExecutor loop : loops.group) {
+            // The last connections may still be on their way from the acceptor.
+            loop.submit(() -> {}).await(LAST_REQUEST_MILLIS);
+        }
         connections.newCloseFuture().await(LAST_REQUEST_MILLIS);
     }
 
@@ -278,6 +265,7 @@ public final class HttpServer implements AutoCloseable {
     public static final class EventLoops implements AutoCloseable {
         private static final long STOP_MILLIS = 5_000;
 
+        private final EventLoopGroup acceptor;
         private final EventLoopGroup group;
         private final Supervisor supervisor;
 
@@ -285,12 +273,14 @@ public final class HttpServer implements AutoCloseable {
         public EventLoops(int threads, Supervisor supervisor) {
             this.supervisor = supervisor;
             IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+            acceptor = supervisor.eventLoops("accept", 1, io);
             group = supervisor.eventLoops("http", threads, io);
         }
 
         /** Stops the threads and closes their connections. */
         @Override
         public void close() {
+            acceptor.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(STOP_MILLIS);
             group.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * STOP_MILLIS);
         }
     }

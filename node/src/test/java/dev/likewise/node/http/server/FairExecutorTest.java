@@ -17,7 +17,8 @@ class FairExecutorTest {
     @Test
     void slowTasksOfOneAddressLeaveThreadsForOthers() {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
-        try (FairExecutor executor = new FairExecutor(new Supervisor(), "test", 4, new Budget(Resource.QUEUED_READS, 100, 25))) {
+        try (FairExecutor executor =
+                new FairExecutor(new Supervisor(), "test", 4, new Budget(Resource.QUEUED_READS, 100, 25))) {
             CountDownLatch started = new CountDownLatch(3);
             for (int i = 0; i < 4; i++) {
                 executor.offer(new Client(4, 1), resumed::join);

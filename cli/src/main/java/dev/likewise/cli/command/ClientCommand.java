@@ -4,8 +4,6 @@ import dev.likewise.cli.client.Trust;
 import dev.likewise.cli.shell.Failure;
 import dev.likewise.cli.shell.Shell;
 import dev.likewise.crdt.Ids;
-import dev.likewise.node.http.auth.AdminTokens;
-import dev.likewise.node.http.auth.KeyFileException;
 import dev.likewise.node.http.comments.CommentIds;
 import dev.likewise.node.http.server.ProblemException;
 import java.io.IOException;

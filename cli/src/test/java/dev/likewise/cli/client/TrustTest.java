@@ -84,7 +84,7 @@ class TrustTest {
                     "--admin",
                     node.url().toString());
 
-            assertThat(run.err()).contains("could not reach " + node.url() + " (its TLS certificate " + cause);
+            assertThat(run.err()).contains("could not reach " + node.url() + " (the other side's certificate " + cause);
         }
     }
 
@@ -106,7 +106,7 @@ class TrustTest {
             try (Socket socket = plain.accept()) {
                 socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
 
-                assertThat(run.join().err()).contains("(it does not use TLS on this port)");
+                assertThat(run.join().err()).contains("(the other side does not speak TLS)");
             }
         }
     }

@@ -1,13 +1,14 @@
 package dev.likewise.node.net;
 
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -19,13 +20,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLException;
 
 /**
- * Why a request to another server failed before there was a response. Client libraries bury the cause in a chain of
+ * Why a connection or a request failed before there was a response. Client libraries bury the cause in a chain of
  * exceptions, and often without a message.
  *
- * @param reason a few words in lower case, such as {@code connection refused}
+ * @param reason a phrase such as {@code connection refused}. It has no addresses, so a repeated failure has the same text
  */
 public record ConnectionFailure(Kind kind, String reason) {
     /** The causes that have different remedies. */
@@ -33,12 +35,18 @@ public record ConnectionFailure(Kind kind, String reason) {
         DNS("check the host name and this machine's DNS"),
         REFUSED("check the port, and that the server is running"),
         TIMEOUT("check the address, the firewalls on the way, and the server's load"),
+        /** Any other failure below TLS, such as a reset. */
+        NETWORK("check the address and the server's log"),
+        PROXY("check the proxy's address, credentials and rules"),
+        /** This side does not trust the other side's certificate. */
         UNTRUSTED("give the certificate of its CA with --ca-file"),
         HOST_NAME("use a host name that the certificate lists"),
         EXPIRED("renew the certificate, or correct this machine's clock"),
+        /** The other side does not accept this side's certificate. */
+        REJECTED("check which client certificates the server requires"),
         NOT_TLS("check the port, or connect without TLS"),
-        PROXY("check the proxy's address, credentials and rules"),
-        OTHER("check the address and the server's log");
+        /** Any other failure of TLS, such as an unsupported protocol version. */
+        TLS("check the server's TLS settings and its log");
 
         private final String remedy;
 
@@ -50,34 +58,55 @@ public record ConnectionFailure(Kind kind, String reason) {
         public String remedy() {
             return remedy;
         }
+
+        /** Whether the TLS settings or certificates of one side are wrong, so that trying again does not help. */
+        public boolean isTls() {
+            return switch (this) {
+                case DNS, REFUSED, TIMEOUT, NETWORK, PROXY -> false;
+                case UNTRUSTED, HOST_NAME, EXPIRED, REJECTED, NOT_TLS, TLS -> true;
+            };
+        }
     }
 
-    /** The JDK has no exception types for these causes, so their messages are the only evidence. */
-    private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching).*");
+    private static final int CAUSES_MAX = 20;
 
+    // The JDK has no exception types for these causes, so their messages are the only evidence.
+    private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching).*");
     private static final Pattern PLAIN_TEXT = Pattern.compile(".*[Uu]nrecognized SSL message.*");
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile(".*Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
     private static final Pattern TUNNEL = Pattern.compile("(?:Tunnel failed|Unable to tunnel).*?\\b([0-9]{3})\\b.*");
 
     /** Classifies an exception by the innermost of its causes that is recognised. */
     public static ConnectionFailure of(Throwable failure) {
         List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(20)
+                .limit(CAUSES_MAX)
                 .toList();
         for (int i = chain.size() - 1; i >= 0; i--) {
-            Optional<ConnectionFailure> known = recognise(chain.get(i));
+            Throwable cause = chain.get(i);
+            Optional<ConnectionFailure> known = ofTls(cause).or(() -> ofNetwork(cause));
             if (known.isPresent()) {
                 return known.get();
             }
         }
         Throwable root = chain.get(chain.size() - 1);
-        String prefix = chain.stream().anyMatch(SSLException.class::isInstance) ? "TLS failed: " : "";
-        return new ConnectionFailure(Kind.OTHER, prefix + message(root));
+        String message = message(root).isEmpty() ? root.getClass().getSimpleName() : message(root);
+        if (chain.stream().anyMatch(SSLException.class::isInstance)) {
+            return new ConnectionFailure(Kind.TLS, "TLS failed: " + message);
+        }
+        if (root instanceof ClosedChannelException) {
+            return new ConnectionFailure(Kind.NETWORK, "the other side closed the connection");
+        }
+        // Netty adds the system call, the error number and the address.
+        String bare = message.replaceFirst("^.*failed( with error\\(-?[0-9]+\\))?: ", "")
+                .replaceFirst(": [^ ]*/[^ ]*$", "");
+        return new ConnectionFailure(Kind.NETWORK, bare.toLowerCase(Locale.ROOT));
     }
 
-    private static Optional<ConnectionFailure> recognise(Throwable e) {
-        String message = String.valueOf(e.getMessage());
+    private static Optional<ConnectionFailure> ofNetwork(Throwable e) {
+        String message = message(e);
         if (e instanceof UnknownHostException || e instanceof UnresolvedAddressException) {
-            return known(Kind.DNS, "unknown host");
+            return known(Kind.DNS, "DNS lookup failed" + (message.isEmpty() ? "" : ": " + message));
         }
         if (e instanceof SocketTimeoutException
                 || e instanceof HttpTimeoutException
@@ -85,31 +114,45 @@ public record ConnectionFailure(Kind kind, String reason) {
                 || (e instanceof ConnectException && message.contains("timed out"))) {
             return known(Kind.TIMEOUT, "timed out");
         }
-        if (e instanceof ConnectException && (e.getMessage() == null || message.contains("refused"))) {
+        if (e instanceof ConnectException && (message.isEmpty() || message.contains("refused"))) {
             return known(Kind.REFUSED, "connection refused");
-        }
-        if (e instanceof CertificateExpiredException) {
-            return known(Kind.EXPIRED, "its TLS certificate has expired");
-        }
-        if (e instanceof CertificateNotYetValidException) {
-            return known(Kind.EXPIRED, "its TLS certificate is not valid yet");
-        }
-        if (e instanceof CertPathBuilderException || e instanceof CertPathValidatorException) {
-            return known(Kind.UNTRUSTED, "its TLS certificate is not trusted");
-        }
-        if (e instanceof CertificateException && WRONG_NAME.matcher(message).matches()) {
-            return known(Kind.HOST_NAME, "its TLS certificate is for another host name");
-        }
-        if (e instanceof SSLException && PLAIN_TEXT.matcher(message).matches()) {
-            return known(Kind.NOT_TLS, "it does not use TLS on this port");
         }
         if (e instanceof ProtocolException) {
             // The message quotes the response, which may echo a user's data.
-            return known(Kind.OTHER, "the response is not valid HTTP");
+            return known(Kind.NETWORK, "the response is not valid HTTP");
         }
         Matcher tunnel = TUNNEL.matcher(message);
         return tunnel.matches()
                 ? known(Kind.PROXY, "the proxy refused the tunnel with status " + tunnel.group(1))
+                : Optional.empty();
+    }
+
+    private static Optional<ConnectionFailure> ofTls(Throwable e) {
+        String message = message(e);
+        if (e instanceof CertificateExpiredException) {
+            return known(Kind.EXPIRED, "the other side's certificate has expired");
+        }
+        if (e instanceof CertificateNotYetValidException) {
+            return known(Kind.EXPIRED, "the other side's certificate is not valid yet");
+        }
+        if (e instanceof CertificateException) {
+            return WRONG_NAME.matcher(message).matches()
+                    ? known(Kind.HOST_NAME, "the other side's certificate is for another host name")
+                    : known(Kind.UNTRUSTED, "the other side's certificate is not trusted");
+        }
+        if (e instanceof SslHandshakeTimeoutException) {
+            return known(Kind.TIMEOUT, "the TLS " + message);
+        }
+        // A peer that gives up before it has the handshake keys sends its alert unencrypted, so decryption fails.
+        if (e instanceof BadPaddingException || message.contains("close_notify") || message.contains("user_canceled")) {
+            return known(Kind.TIMEOUT, "the other side aborted the TLS handshake, probably after a timeout");
+        }
+        if (e instanceof NotSslRecordException || PLAIN_TEXT.matcher(message).matches()) {
+            return known(Kind.NOT_TLS, "the other side does not speak TLS");
+        }
+        Matcher alert = CERTIFICATE_ALERT.matcher(message);
+        return alert.matches()
+                ? known(Kind.REJECTED, "the other side does not accept our certificate: " + alert.group(1))
                 : Optional.empty();
     }
 
@@ -118,10 +161,7 @@ public record ConnectionFailure(Kind kind, String reason) {
     }
 
     private static String message(Throwable e) {
-        String message = Objects.requireNonNullElse(e.getMessage(), "");
-        return message.isEmpty()
-                ? e.getClass().getSimpleName()
-                : message.substring(0, 1).toLowerCase(Locale.ROOT) + message.substring(1);
+        return Objects.requireNonNullElse(e.getMessage(), "");
     }
 
     /** {@code could not reach SERVER (reason): remedy}. */

@@ -73,7 +73,7 @@ public final class Dialer implements AutoCloseable {
                 Collections.rotate(addresses, 1 - dials.merge(host + ":" + port, 1, Integer::sum));
                 execute(loop, () -> dial.connect(addresses.iterator()));
             } catch (UnknownHostException | RuntimeException e) {
-                execute(loop, () -> failed.accept(LinkFailure.of(e).reason()));
+                execute(loop, () -> failed.accept(ConnectionFailure.of(e).reason()));
             }
         });
     }
@@ -127,7 +127,8 @@ public final class Dialer implements AutoCloseable {
                     return;
                 }
                 failures.put(
-                        address.getHostAddress(), LinkFailure.of(done.cause()).reason());
+                        address.getHostAddress(),
+                        ConnectionFailure.of(done.cause()).reason());
                 if (addresses.hasNext()) {
                     connect(addresses);
                 } else {

@@ -1,7 +1,7 @@
 package dev.likewise.node.peer;
 
 import dev.likewise.crdt.ReplicaId;
-import dev.likewise.node.net.LinkFailure;
+import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.peer.FrameCodec.Garbled;
 import dev.likewise.node.peer.PeerSettings.CertifiedRegion;
 import dev.likewise.node.security.TlsKeyPair.CertificateTerm;
@@ -44,7 +44,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     private final CertificateTerm term;
     private final boolean dialled;
     private final int waitMillis;
-    private final Consumer<LinkFailure> refused;
+    private final Consumer<ConnectionFailure> refused;
     private State state = State.WAITING;
     private String region;
 
@@ -59,7 +59,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
             CertificateTerm term,
             boolean dialled,
             int waitMillis,
-            Consumer<LinkFailure> refused) {
+            Consumer<ConnectionFailure> refused) {
         this.self = self;
         this.term = term;
         this.dialled = dialled;
@@ -74,8 +74,8 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
                 .schedule(
                         () -> {
                             if (state == State.WAITING) {
-                                refuse(new LinkFailure(
-                                        LinkFailure.Kind.NETWORK,
+                                refuse(new ConnectionFailure(
+                                        ConnectionFailure.Kind.TIMEOUT,
                                         "the TLS handshake timed out after " + waitMillis + " ms"));
                             }
                         },
@@ -118,7 +118,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         String wrong = "a certificate for " + CertifiedRegion.uris(certificate) + " (expected: " + self.start()
                 + " and the region)";
         if (dialled) {
-            refuse(new LinkFailure(LinkFailure.Kind.TLS, "the other side has " + wrong));
+            refuse(new ConnectionFailure(ConnectionFailure.Kind.TLS, "the other side has " + wrong));
         } else {
             // The connection must be active to send the refusal.
             ctx.fireChannelActive();
@@ -163,7 +163,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(new Garbled(detail, false));
     }
 
-    private void refuse(LinkFailure why) {
+    private void refuse(ConnectionFailure why) {
         if (state != State.REFUSED) {
             state = State.REFUSED;
             refused.accept(why);
@@ -182,19 +182,19 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     }
 
     /** Adds what only this side knows: its settings, and its own certificate. */
-    private LinkFailure reason(Throwable cause) {
-        LinkFailure failure = LinkFailure.of(cause);
+    private ConnectionFailure reason(Throwable cause) {
+        ConnectionFailure failure = ConnectionFailure.of(cause);
         String reason = failure.reason();
         if (reason.endsWith(NONE_SHOWN)) {
             reason = "the other side shows no certificate of an authority in gossip-tls-ca-file";
-        } else if (failure.kind() == LinkFailure.Kind.NOT_TLS) {
+        } else if (failure.kind() == ConnectionFailure.Kind.NOT_TLS) {
             reason += " (expected: gossip-tls-cert-file and the like set there, as here)";
-        } else if (failure.kind() == LinkFailure.Kind.REJECTED_CERTIFICATE
+        } else if (failure.kind() == ConnectionFailure.Kind.REJECTED
                 && term.until().isBefore(Instant.now())) {
             // The other side's alert does not say why.
             reason = "this node's certificate expired at " + term.until() + ": renew "
                     + term.file().setting();
         }
-        return new LinkFailure(failure.kind(), reason);
+        return new ConnectionFailure(failure.kind(), reason);
     }
 }

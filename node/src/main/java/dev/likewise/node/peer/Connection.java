@@ -1,6 +1,6 @@
 package dev.likewise.node.peer;
 
-import dev.likewise.node.net.LinkFailure;
+import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.node.peer.FrameCodec.FrameDecoder;
 import dev.likewise.node.peer.FrameCodec.FrameEncoder;
 import dev.likewise.node.peer.FrameCodec.Garbled;
@@ -75,8 +75,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         pipeline.addLast(faults, this);
     }
 
-    private void notSecured(LinkFailure failure) {
-        if (isDialled() && failure.kind() == LinkFailure.Kind.NETWORK) {
+    private void notSecured(ConnectionFailure failure) {
+        if (isDialled() && !failure.kind().isTls()) {
             table.dialFailed(link, failure.reason());
             closeNow(failure.reason());
         } else {
@@ -194,7 +194,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             log.error("{} is closed because of a bug", this, cause);
         }
         closing = true;
-        closeNow(LinkFailure.of(cause).reason());
+        closeNow(ConnectionFailure.of(cause).reason());
     }
 
     void setReading(boolean on) {

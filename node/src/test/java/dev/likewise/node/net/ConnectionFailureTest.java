@@ -19,7 +19,8 @@ class ConnectionFailureTest {
         assertThat(ConnectionFailure.of(ofHttpClient).kind()).isEqualTo(Kind.DNS);
         assertThat(ConnectionFailure.of(new IOException(new UnknownHostException("s3.invalid")))
                         .sentence("S3"))
-                .isEqualTo("could not reach S3 (unknown host): check the host name and this machine's DNS");
+                .isEqualTo(
+                        "could not reach S3 (DNS lookup failed: s3.invalid): check the host name and this machine's DNS");
     }
 
     @Test

@@ -184,8 +184,8 @@ class GossipTlsTest {
         TestNode here = start("us/us-1/b", Optional.of(files("us", usOfAStranger, ours)), there.address);
 
         awaitRefusal(there, "the other side shows no certificate of an authority in gossip-tls-ca-file");
-        awaitRefusal(here, "the other side does not take this node's certificate");
-        awaitReason(here, "does not take this node's certificate");
+        awaitRefusal(here, "the other side does not accept our certificate");
+        awaitReason(here, "does not accept our certificate");
         assertNeverMet(here, there);
     }
 
@@ -313,7 +313,7 @@ class GossipTlsTest {
         TestNode there = startEu();
         GossipTlsFiles files = files("us", usOfAStranger, ours);
         TestNode here = start("us/us-1/b", Optional.of(files), there.address);
-        awaitRefusal(here, "does not take this node's certificate");
+        awaitRefusal(here, "does not accept our certificate");
 
         write(files, us, ours);
 

@@ -186,6 +186,7 @@ public final class StatusCommand extends ClientCommand {
         }
         List<String> lost = status.cellsNotReached();
         List<String> issues = new ArrayList<>(status.workerFailures());
+        issues.addAll(status.settingMismatches());
         issues.addAll(status.budgetWarnings());
         if (!lost.isEmpty()) {
             issues.add(0, "reaches no node of: " + String.join(", ", lost));

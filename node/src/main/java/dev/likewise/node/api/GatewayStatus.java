@@ -9,6 +9,7 @@ import java.util.List;
  * @param reasons why the gateway is not ready
  * @param workerFailures the name and the cause of each worker that is failing or has stopped
  * @param budgetWarnings one for each budget that has rejected a client within the last minute
+ * @param settingMismatches one for each setting that a linked node must share with the gateway, but does not
  * @param mapVersion 0 without a map
  * @param cells those of the map in the order of their users, then those that only the settings name
  */
@@ -19,6 +20,7 @@ public record GatewayStatus(
         List<String> reasons,
         List<String> workerFailures,
         List<String> budgetWarnings,
+        List<String> settingMismatches,
         long mapVersion,
         List<Cell> cells) {
 
@@ -44,9 +46,9 @@ public record GatewayStatus(
         return ready && cellsNotReached().isEmpty();
     }
 
-    /** Whether the gateway can serve all users, and none of its workers fails. */
+    /** Whether the gateway can serve all users, none of its workers fails, and its nodes share its settings. */
     public boolean isHealthy() {
-        return reachesAllCells() && workerFailures.isEmpty();
+        return reachesAllCells() && workerFailures.isEmpty() && settingMismatches.isEmpty();
     }
 
     /** The names of the cells that have users, and no link that is up. */

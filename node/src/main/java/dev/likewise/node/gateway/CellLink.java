@@ -7,7 +7,7 @@ import dev.likewise.crdt.MemberTable;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
-import dev.likewise.node.net.LinkFailure;
+import dev.likewise.node.net.ConnectionFailure;
 import dev.likewise.replication.proto.Call;
 import dev.likewise.replication.proto.CallReply;
 import dev.likewise.replication.proto.Calls;
@@ -331,13 +331,13 @@ final class CellLink extends SimpleChannelInboundHandler<BinaryWebSocketFrame> {
                                             ? "the token of this admin port in cell-token-file)"
                                             : "the admin port of a node that knows gateways, and https if it has TLS)"));
         } else {
-            LinkFailure failure = LinkFailure.of(cause);
+            ConnectionFailure failure = ConnectionFailure.of(cause);
             end(failure.reason()
                     + switch (failure.kind()) {
-                        case UNTRUSTED_CERTIFICATE ->
+                        case UNTRUSTED, HOST_NAME ->
                             " (expected: a certificate for this host, from an authority in cell-ca-file)";
                         case NOT_TLS -> " (expected: http in the URL, or TLS on that admin port)";
-                        case NETWORK, REJECTED_CERTIFICATE, TLS -> "";
+                        default -> "";
                     });
         }
     }

@@ -12,6 +12,7 @@ import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.Neighbours;
 import dev.likewise.node.http.NodeHttp;
 import dev.likewise.node.http.Observed;
+import dev.likewise.node.http.likes.Admission;
 import dev.likewise.node.http.server.HttpCounters;
 import dev.likewise.node.metrics.GatewayMetrics;
 import dev.likewise.node.redis.RedisServer;
@@ -68,7 +69,7 @@ public final class Gateway implements AutoCloseable {
                 Math.max(
                         PUSH_MILLIS_LEAST, Math.min(cacheMillis, settings.live().tickMillis())));
         cells.pushTo(following::pushed);
-        view = new GatewayView(config, cells, supervisor);
+        view = new GatewayView(config, Admission.rulesOf(settings), cells, supervisor);
         RemoteReads reads = new RemoteReads(cells, parts, following, cacheMillis);
         RemoteTaps taps = new RemoteTaps(cells, parts, reads, view, pauses);
         HttpCounters counters = new HttpCounters();

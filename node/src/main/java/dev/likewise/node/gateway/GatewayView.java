@@ -44,6 +44,7 @@ final class GatewayView implements NodeView {
     private record Measured(long atNanos, Instant asOf) {}
 
     private final GatewayConfig config;
+    private final Map<String, String> admissionRules;
     private final Cells cells;
     private final Supervisor supervisor;
     private final ReplicaId self;
@@ -55,7 +56,8 @@ final class GatewayView implements NodeView {
     private volatile long tapAgeLimitMillis;
     private volatile boolean stopping;
 
-    GatewayView(GatewayConfig config, Cells cells, Supervisor supervisor) {
+    GatewayView(GatewayConfig config, Map<String, String> admissionRules, Cells cells, Supervisor supervisor) {
+        this.admissionRules = admissionRules;
         this.supervisor = supervisor;
         this.config = config;
         this.cells = cells;
@@ -143,7 +145,31 @@ final class GatewayView implements NodeView {
                 .map(Rejection::warning)
                 .toList();
         return new GatewayStatus(
-                self.node(), self.region(), reasons.isEmpty(), reasons, failures, warnings, map.version(), all);
+                self.node(),
+                self.region(),
+                reasons.isEmpty(),
+                reasons,
+                failures,
+                warnings,
+                settingMismatches(),
+                map.version(),
+                all);
+    }
+
+    /** A gateway admits likes and its nodes admit comments and views, so a rule that one side lacks has a loophole. */
+    private List<String> settingMismatches() {
+        List<String> mismatches = new ArrayList<>();
+        for (CellLink link : cells.links().all()) {
+            if (link.isUp()) {
+                admissionRules.forEach((setting, own) -> {
+                    String other = link.heard().status().getAdmissionRulesOrDefault(setting, own);
+                    if (!other.equals(own)) {
+                        mismatches.add(setting + " is " + own + " here but " + other + " at " + link.url());
+                    }
+                });
+            }
+        }
+        return mismatches;
     }
 
     private GatewayStatus.Link status(String cell, CellLink link) {

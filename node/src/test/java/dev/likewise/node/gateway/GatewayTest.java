@@ -375,6 +375,20 @@ class GatewayTest {
     }
 
     @Test
+    void statusNamesTheAdmissionSettingsThatANodeDoesNotShare() throws Exception {
+        cells.cell("a", "us");
+        Gateway same = cells.gateway("us");
+        Gateway stricter = cells.gateway(cells.config("us").with("new-post-pattern", "post-[0-9]+"));
+
+        assertThat(same.status().isHealthy()).isTrue();
+        assertThat(stricter.status().isHealthy()).isFalse();
+        assertThat(stricter.status().settingMismatches())
+                .singleElement()
+                .asString()
+                .startsWith("new-post-pattern is post-[0-9]+ here but unset at http://");
+    }
+
+    @Test
     void removingAnAdminTokenClosesOnlyTheLinksThatUseIt() throws Exception {
         String old = "the-old-admin-token\n";
         String young = "the-new-admin-token\n";

@@ -440,7 +440,8 @@ public final class Gateways implements CountWatch {
                     .setTapAgeLimitMillis(view.tapAgeLimitMillis())
                     .setAsOfMicros(ChronoUnit.MICROS.between(Instant.EPOCH, freshness.asOf()))
                     .addAllBehind(freshness.behind())
-                    .putAllLagMillis(freshness.lagMillis());
+                    .putAllLagMillis(freshness.lagMillis())
+                    .putAllAdmissionRules(services.admission().rules());
             CellMap map = backend.cell().map();
             if (!map.equals(toldMap)) {
                 toldMap = map;

@@ -6,6 +6,7 @@ import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.api.TapRequest;
+import dev.likewise.node.config.CommentSettings;
 import dev.likewise.node.http.HttpSettings;
 import dev.likewise.node.http.likes.Filter.Verdict;
 import dev.likewise.node.http.likes.RegisterWriter.Write;
@@ -18,8 +19,12 @@ import dev.likewise.node.http.server.ProblemException;
 import dev.likewise.node.http.server.ProblemType;
 import dev.likewise.node.http.server.ReadPool;
 import dev.likewise.node.http.server.Request;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -55,6 +60,7 @@ public final class Admission {
     private final Filter filter;
     private final Reactions reactions;
     private final HttpCounters counters;
+    private final SortedMap<String, String> rules;
 
     /**
      * The text of a new or edited comment.
@@ -88,6 +94,25 @@ public final class Admission {
         this.filter = filter;
         this.reactions = reactions;
         this.counters = counters;
+        this.rules = rulesOf(settings);
+    }
+
+    /**
+     * The values, by setting, on which a gateway and its nodes must agree, because each of them admits some kinds of
+     * write. Only the presence of {@code filter-url} counts, since each region may have its own filter.
+     */
+    public static SortedMap<String, String> rulesOf(HttpSettings settings) {
+        CommentSettings comments = settings.comments();
+        return new TreeMap<>(Map.of(
+                "filter-url", comments.filterUrl().isPresent() ? "set" : "unset",
+                "filter-taps", comments.filterTaps(),
+                "new-post-pattern", settings.rates().newPosts().idPattern().orElse("unset"),
+                "reactions", comments.reactions()));
+    }
+
+    /** This process's {@linkplain #rulesOf rules}. */
+    public Map<String, String> rules() {
+        return Collections.unmodifiableMap(rules);
     }
 
     /** Whether a like can wait for the filter hook, so that a later unlike could overtake it. */

@@ -27,6 +27,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -126,7 +127,7 @@ public final class ExportCommand extends ClientCommand {
     @Override
     protected int run(Output output) {
         if (isToFile() && Files.exists(file) && !(force && Files.isRegularFile(file))) {
-            throw Failure.usage(file + " exists: give another name, or replace a file with --force");
+            throw fileExists();
         }
         if (of != null && scratch != null) {
             throw Failure.usage("--scratch has no use with --of, which writes each line as it arrives");
@@ -344,11 +345,21 @@ public final class ExportCommand extends ClientCommand {
             }
             // An import takes the file's time for the time of the dump.
             Files.setLastModifiedTime(partial, FileTime.from(begun));
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            if (force) {
+                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                Files.move(partial, file);
+            }
             return written;
+        } catch (FileAlreadyExistsException e) {
+            throw fileExists();
         } finally {
             Files.deleteIfExists(partial);
         }
+    }
+
+    private Failure fileExists() {
+        return Failure.usage(file + " exists: give another name, or replace a file with --force");
     }
 
     /** A line of NDJSON, without its end. */

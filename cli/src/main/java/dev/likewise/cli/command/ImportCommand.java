@@ -118,6 +118,7 @@ public final class ImportCommand extends ClientCommand {
     AdminOptions admins;
 
     private long rejectedSeen;
+    private long malformedInArchive;
 
     public ImportCommand(Shell shell) {
         super(shell);
@@ -188,8 +189,9 @@ public final class ImportCommand extends ClientCommand {
             DumpConverter lines = new DumpConverter(
                     line -> out.append(ExportCommand.json(line)).append('\n'));
             registers.writeTo(lines);
-            if (lines.skipped() > 0) {
-                output.warning("skipping " + Text.count(lines.skipped(), "malformed row") + " of the archive");
+            malformedInArchive = lines.skipped();
+            if (malformedInArchive > 0) {
+                output.warning("the archive has " + Text.count(malformedInArchive, "malformed row"));
             }
             // The archiver's clock may be ahead.
             return Collections.min(List.of(last, Instant.now()));
@@ -250,10 +252,11 @@ public final class ImportCommand extends ClientCommand {
 
     /** Rejected lines often mean that the others were misread as well, and an import cannot be undone. */
     private void requireValid(Dump dump) {
-        if (rejectedSeen > 0 && !skipRejected) {
+        long rejected = rejectedSeen + malformedInArchive;
+        if (rejected > 0 && !skipRejected) {
             throw new Failure(
                     ExitCode.NO,
-                    Text.count(rejectedSeen, "line") + " rejected, so nothing was imported: correct the file or the"
+                    Text.count(rejected, "line") + " rejected, so nothing was imported: correct the file or the"
                             + " options"
                             + (dump.contents().lines() > 0
                                     ? ", or import only the valid lines with --skip-rejected"
@@ -320,7 +323,10 @@ public final class ImportCommand extends ClientCommand {
         Map<String, Long> lines = new LinkedHashMap<>();
         lines.put(
                 "rejected",
-                report.dump().findings().rejected() + report.most(Outcome.FUTURE) + report.most(Outcome.ORPHAN));
+                malformedInArchive
+                        + report.dump().findings().rejected()
+                        + report.most(Outcome.FUTURE)
+                        + report.most(Outcome.ORPHAN));
         lines.put("too old", report.most(Outcome.TOO_OLD));
         if (!dryRun) {
             lines.put("missing", report.most(Outcome.MISSING));

@@ -39,6 +39,10 @@ public final class Follower {
     private final Counter failures;
 
     private int current;
+
+    /** How many nodes in a row have left unreadable rows out of their exports. */
+    private int incompleteExports;
+
     private List<String> replicas = List.of();
     /** The newest cursor of the changes. The consumer forgets it when an export begins. */
     private Optional<String> lastCursor = Optional.empty();
@@ -172,16 +176,13 @@ public final class Follower {
             }
             while (read.isPresent()) {
                 ChangesPage page = read.get();
-                if (page.unreadableRows() > 0) {
-                    LOG.error(
-                            "The export lacks {} unreadable rows of {}, so this consumer takes them for removed;"
-                                    + " run 'likewise audit' there",
-                            page.unreadableRows(),
-                            nodes.get(current).url());
+                if (page.unreadableRows() > 0 && tryAnotherNode(page)) {
+                    return;
                 }
                 consumer.exported(page.changes());
                 if (!page.more()) {
                     consumer.exportEnds(page.cursor());
+                    incompleteExports = 0;
                     LOG.info("The export is complete; following the changes");
                     return;
                 }
@@ -191,6 +192,21 @@ public final class Follower {
         } finally {
             exporting = false;
         }
+    }
+
+    /** A consumer takes a row that an export lacks for removed, so it accepts that only if no node does better. */
+    private boolean tryAnotherNode(ChangesPage incomplete) {
+        boolean othersLeft = incompleteExports < nodes.size() - 1;
+        LOG.error(
+                "The export of {} lacks {} unreadable rows, so {}; run 'likewise audit' there",
+                nodes.get(current).url(),
+                incomplete.unreadableRows(),
+                othersLeft ? "the next node is asked" : "this consumer takes them for removed");
+        if (othersLeft) {
+            incompleteExports++;
+            current = (current + 1) % nodes.size();
+        }
+        return othersLeft;
     }
 
     private Optional<ChangesPage> exportPage(FeedConsumer consumer, Optional<String> cursor) {

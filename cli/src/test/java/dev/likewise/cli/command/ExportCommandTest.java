@@ -1,6 +1,7 @@
 package dev.likewise.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.likewise.cli.CommandRun;
 import dev.likewise.cli.FakeNode;
@@ -100,6 +101,18 @@ class ExportCommandTest {
             assertThat(run(open + token(secret, "events:read")).err()).contains("403", "events:everything");
             assertThat(run(open + adminToken).err()).contains("401");
             assertThat(run("export " + admin).err()).contains("401");
+        }
+    }
+
+    @Test
+    void aFileThatAppearsDuringTheExportIsNotReplaced() {
+        Path file = dir.resolve("likes.csv");
+        try (FakeNode node = new FakeNode("us").answering(request -> {
+            assertThatNoException().isThrownBy(() -> Files.writeString(file, "another export"));
+            return new FakeNode.Reply(200, "application/x-ndjson", "", Map.of("Likewise-Cursor", "end"));
+        })) {
+            assertThat(run("export " + file + " --url " + node.url()).err()).contains("exists", "--force");
+            assertThat(file).hasContent("another export");
         }
     }
 

@@ -13,11 +13,13 @@ import dev.likewise.cli.client.Who;
 import dev.likewise.cli.consumer.Ledger.Cause;
 import dev.likewise.cli.consumer.Ledger.Move;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.RegisterKey;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.node.Node;
 import dev.likewise.node.TestCluster;
 import dev.likewise.node.api.Faults.LinkFault;
 import dev.likewise.node.disk.Trees;
+import dev.likewise.node.store.Tampering;
 import dev.likewise.testkit.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -89,6 +91,22 @@ class FollowerTest {
         awaitSum(199);
         assertThat(moves.stream().filter(move -> move.delta() != 0)).hasSize(201);
         assertThat(exports()).isEqualTo(1);
+    }
+
+    @Test
+    void anExportThatLacksUnreadableRowsIsRepeatedAtAnotherNode() throws Exception {
+        RegisterKey damaged = RegisterKey.like("p0", "u5");
+        int shard = cluster.found("us").view().placement().shardOf(damaged);
+        Node eu = cluster.found("eu");
+        likes(eu, 0, 20);
+        cluster.awaitConverged();
+        cluster.stop("us");
+        Tampering.garbleEdge(dir.resolve("us"), shard, damaged);
+
+        follow(cluster.start(cluster.config("us").with("digest-every", "1h")), eu);
+
+        awaitSum(20);
+        assertThat(exports()).isEqualTo(2);
     }
 
     @Test

@@ -187,6 +187,19 @@ class ImportSafetyTest {
     }
 
     @Test
+    void aReplyToAReplyKeepsTheModeratorsLock() throws IOException {
+        String locked = comment(3, "cy", 2)
+                .replace("\"\"text\"\"", "\"\"status\"\":\"\"restricted\"\",\"\"locked\"\":true,\"\"text\"\"");
+
+        forum.ok("import", file(COMMENTS + comment(1, "ann", 0) + comment(2, "bob", 1) + locked));
+
+        assertThat(forum.lines())
+                .filteredOn(line -> line.post().equals(post) && line.user().equals("cy") && line.isComment())
+                .singleElement()
+                .satisfies(line -> assertThat(line.settingValue()).contains("\"locked\":true"));
+    }
+
+    @Test
     void orphansAreRejectedBeforeAnythingIsWritten() throws IOException {
         forum.ok("import", file(COMMENTS + comment(8, "ann", 0).replace("POST", "elsewhere")));
         String file = file(COMMENTS + comment(1, "ann", 0) + comment(2, "bob", 9) + comment(3, "cy", 2)

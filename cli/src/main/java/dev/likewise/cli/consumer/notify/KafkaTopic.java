@@ -87,7 +87,8 @@ final class KafkaTopic implements Way {
             write(entries.stream().map(Entry::delivery).toList());
         } catch (InterruptException e) {
             throw e;
-        } catch (ExecutionException | RuntimeException e) {
+        } catch (ExecutionException | RuntimeException | Error e) {
+            // Also an error, such as a codec that cannot load, or this thread would end unnoticed.
             entries.get(0).report().failed(KafkaErrors.explain(e, settings));
             // The transaction may have been committed or not. A new producer ends it, and reads the number again.
             disconnect();

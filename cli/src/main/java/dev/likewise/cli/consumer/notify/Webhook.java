@@ -158,7 +158,8 @@ final class Webhook implements Way {
             }
             report.failed(explain(response.statusCode()));
             pauseMillis = Math.max(pauseMillis, retryAfterMillis(response));
-        } catch (ExecutionException | RuntimeException e) {
+        } catch (ExecutionException | RuntimeException | Error e) {
+            // Also an error, because the pool would swallow it, and the delivery would never be retried.
             report.failed(HttpProxy.explain(e, "the receiver", endpoint.proxy()));
         } catch (InterruptedException e) {
             // The webhook is closed. The outbox still has the delivery.

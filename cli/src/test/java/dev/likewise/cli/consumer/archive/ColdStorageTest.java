@@ -18,6 +18,7 @@ import dev.likewise.cli.consumer.archive.RunningArchiver.Killed;
 import dev.likewise.cli.local.Forum;
 import dev.likewise.cli.shell.ExitCode;
 import dev.likewise.cli.shell.Time;
+import dev.likewise.crdt.Relation;
 import dev.likewise.crdt.ReplicaId;
 import dev.likewise.crdt.Subject;
 import dev.likewise.node.TestCluster;
@@ -336,6 +337,19 @@ class ColdStorageTest {
 
         assertThat(rebuild(rebuilt, "--until", until).exitCode()).isEqualTo(ExitCode.OK);
         assertThat(rebuilt.ok("export").out()).contains("ann", "bob").doesNotContain("cy");
+    }
+
+    @Test
+    void aMalformedRowInTheArchiveIsRejectedLikeALineOfAFile() {
+        Forum us = start(Forum.config("old", "us", dir.resolve("us")));
+        us.call("ann", "PUT /v1/me/likes/p0");
+        TestCluster.tap(us.node(), Relation.COMMENT_PREFIX, "bob", true).join();
+        catchUp(us);
+        Forum rebuilt = start(Forum.config("new", "eu", dir.resolve("eu")));
+
+        assertThat(rebuild(rebuilt).err()).contains("1 malformed row", "nothing was imported", "--skip-rejected");
+        assertThat(rebuild(rebuilt, "--skip-rejected").exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(rebuilt.ok("export").out()).contains("ann").doesNotContain("bob");
     }
 
     private String refusal(Forum forum) {

@@ -100,7 +100,12 @@ final class Importer {
         Comment comment = Comment.of(reply.kind(), reply.body());
         if (comment.status() != Comment.Status.DELETED && comment.mention().isEmpty()) {
             comment = new Comment(
-                    comment.status(), comment.author(), comment.text(), parent.author(), comment.editedMillis());
+                    comment.status(),
+                    comment.author(),
+                    comment.text(),
+                    parent.author(),
+                    comment.editedMillis(),
+                    comment.locked());
         }
         RegisterKey key =
                 new RegisterKey(Subject.replies(parent.top()), reply.key().member());

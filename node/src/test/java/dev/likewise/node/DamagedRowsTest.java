@@ -145,9 +145,9 @@ class DamagedRowsTest {
         assertThat(get(us, "/v1/export").body().lines()).hasSize(20);
         assertThat(MeasuredCluster.scrape(us).sum("likewise_unreadable_rows")).isEqualTo(2);
 
-// The shard has trimmed its log by the time that health has run again.
-awaitAlert(us, "LikewiseRowsUnreadable");
-assertThat(tap(us, "other", "ann", true)).succeedsWithin(LIMIT);
+        // The shard has trimmed its log by the time that health has run again.
+        awaitAlert(us, "LikewiseRowsUnreadable");
+        assertThat(tap(us, "other", "ann", true)).succeedsWithin(LIMIT);
     }
 
     @Test

@@ -206,6 +206,7 @@
                 <include>dev/likewise/node/browser/**</include>
                 <include>dev/likewise/node/TestCluster*</include>
                 <include>dev/likewise/node/TestCells*</include>
+                <include>dev/likewise/node/redis/RedisSocket*</include>
                 <include>dev/likewise/node/store/Tampering*</include>
                 <include>dev/likewise/node/store/StoreFiles*</include>
               </includes>

@@ -1,11 +1,12 @@
 package dev.likewise.node.work;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +48,8 @@ public final class Worker implements AutoCloseable {
 
     private final Supervisor.History history;
     private final ScheduledExecutorService executor;
-    private final Set<CompletableFuture<?>> waitingCalls = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> waitingCalls =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
     Worker(Supervisor.History history, ScheduledExecutorService executor) {
         this.history = history;

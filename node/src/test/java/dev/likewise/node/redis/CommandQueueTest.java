@@ -10,8 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
-    private static final RedisError FULL = new RedisError("TRYAGAIN full");
-
+    private final RedisError full = new RedisError("TRYAGAIN full");
     private final CommandQueue queue = new CommandQueue();
 
     private void add(String text) {
@@ -31,7 +30,7 @@ class CommandQueueTest {
     @Test
     void commandsAreRejectedWithoutMemoryUntilTheirErrorsAreTaken() {
         add("A|B|");
-        queue.rejectAll(FULL, AUTHENTICATED);
+        queue.rejectAll(full, AUTHENTICATED);
         add("C|");
         assertThat(queue.bytesInMemory()).isZero();
         assertThat(drain()).containsExactly("-", "-", "-");
@@ -42,18 +41,18 @@ class CommandQueueTest {
     @Test
     void lastRejectedCommandCarriesTheLastBoundaryOfATransaction() {
         add("MULTI|A|EXEC|*1|$5|MUL");
-        queue.rejectAll(FULL, AUTHENTICATED);
+        queue.rejectAll(full, AUTHENTICATED);
         add("TI|B|");
         assertThat(drain()).containsExactly("-", "-", "-", "-", "-MULTI");
         add("C|");
-        queue.rejectAll(FULL, AUTHENTICATED);
+        queue.rejectAll(full, AUTHENTICATED);
         assertThat(drain()).containsExactly("-");
     }
 
     @Test
     void largeIncompleteCommandIsRejectedOnce() {
         add("*2|$2000|" + "x".repeat(2_000) + "|$2|y");
-        queue.rejectAll(FULL, AUTHENTICATED);
+        queue.rejectAll(full, AUTHENTICATED);
         assertThat(queue.bytesInMemory()).isZero();
         assertThat(drain()).containsExactly("-");
         add("y|PING|");

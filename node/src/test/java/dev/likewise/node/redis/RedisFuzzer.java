@@ -14,8 +14,6 @@ import java.util.List;
  * trip, rejecting them must preserve their number, and different arguments must never become the same id.
  */
 public final class RedisFuzzer {
-    private static final RedisError FULL = new RedisError("TRYAGAIN full");
-
     /** @param replies for each command its words, or the error that rejects it */
     private record Parsed(List<Object> replies, List<List<String>> commands, String protocolError) {}
 
@@ -44,7 +42,7 @@ public final class RedisFuzzer {
         for (int at = 0; at < input.length; at += piece) {
             queue.add(Unpooled.wrappedBuffer(input, at, Math.min(piece, input.length - at)), null, limit);
             if (reject) {
-                queue.rejectAll(FULL, limit);
+                queue.rejectAll(new RedisError("TRYAGAIN full"), limit);
             }
             for (Command next = queue.peek(limit); next != null; next = queue.peek(limit)) {
                 queue.remove();

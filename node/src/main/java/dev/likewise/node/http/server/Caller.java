@@ -14,8 +14,6 @@ import java.util.function.BooleanSupplier;
  * @param revoked whether the caller's admin token, or the key that signed its token, has been removed; never blocks
  */
 public record Caller(String user, Set<String> scopes, boolean trusted, long untilMillis, BooleanSupplier revoked) {
-    private static final BooleanSupplier NEVER = () -> false;
-
     /** The rights never expire. */
     public static final long FOR_EVER = Long.MAX_VALUE;
 
@@ -29,7 +27,7 @@ public record Caller(String user, Set<String> scopes, boolean trusted, long unti
 
     /** A caller whose rights cannot be revoked. */
     public Caller(String user, Set<String> scopes, boolean trusted, long untilMillis) {
-        this(user, scopes, trusted, untilMillis, NEVER);
+        this(user, scopes, trusted, untilMillis, () -> false);
     }
 
     public Caller {

@@ -8,6 +8,7 @@ import dev.likewise.node.ThroughGateway;
 import dev.likewise.testkit.FreePorts;
 import dev.likewise.testkit.Slow;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,11 +50,11 @@ class RedisRepliesTest {
     @Test
     @Tag("judges")
     void redisGivesTheReplies() throws Exception {
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", FreePorts.next());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         Process redis = new ProcessBuilder(
                         "redis-server",
                         "--bind",
-                        address.getHostString(),
+                        address.getAddress().getHostAddress(),
                         "--port",
                         "" + address.getPort(),
                         "--save",

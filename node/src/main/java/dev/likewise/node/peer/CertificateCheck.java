@@ -42,6 +42,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
 
     private final CertifiedRegion self;
     private final CertificateTerm term;
+    private final Instant connected;
     private final boolean dialled;
     private final int waitMillis;
     private final Consumer<ConnectionFailure> refused;
@@ -51,17 +52,20 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
     /**
      * @param self this node's cluster and region
      * @param term the validity of this node's certificate
+     * @param connected when the connection was established
      * @param waitMillis the time limit of the handshake
      * @param refused receives the reason if the handshake fails, and must close the connection
      */
     CertificateCheck(
             CertifiedRegion self,
             CertificateTerm term,
+            Instant connected,
             boolean dialled,
             int waitMillis,
             Consumer<ConnectionFailure> refused) {
         this.self = self;
         this.term = term;
+        this.connected = connected;
         this.dialled = dialled;
         this.waitMillis = waitMillis;
         this.refused = refused;
@@ -190,7 +194,7 @@ final class CertificateCheck extends ChannelInboundHandlerAdapter {
         } else if (failure.kind() == ConnectionFailure.Kind.NOT_TLS) {
             reason += " (expected: gossip-tls-cert-file and the like set there, as here)";
         } else if (failure.kind() == ConnectionFailure.Kind.REJECTED
-                && term.until().isBefore(Instant.now())) {
+                && term.until().isBefore(connected)) {
             // The other side's alert does not say why.
             reason = "this node's certificate expired at " + term.until() + ": renew "
                     + term.file().setting();

@@ -71,7 +71,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         pipeline.addLast(decoder, new FrameEncoder());
         tls.ifPresent(with -> pipeline.addLast(new CertificateCheck(
-                with.self(), with.term(), isDialled(), settings.connectMillis(), this::notSecured)));
+                with.self(), with.term(), table.now(), isDialled(), settings.connectMillis(), this::notSecured)));
         pipeline.addLast(faults, this);
     }
 

@@ -10,6 +10,8 @@ import dev.likewise.replication.replica.Input;
 import dev.likewise.replication.replica.Now;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,6 +70,10 @@ final class LinkTable implements LinkDriver {
     /** Switches TLS on. Call before the first connection. */
     void secure(GossipTls with) {
         tls = Optional.of(with);
+    }
+
+    Instant now() {
+        return Instant.EPOCH.plus(clock.get().wallMicros(), ChronoUnit.MICROS);
     }
 
     Optional<GossipTls> tls() {

@@ -136,7 +136,8 @@ final class TestNode implements AutoCloseable, ShardInbox {
 
     static Now now() {
         return new Now(
-                TimeUnit.NANOSECONDS.toMicros(System.nanoTime()), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** What this node says of its shard from now on. */
